@@ -27,7 +27,7 @@ record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<Program
         drainTrafficAndProgram();
         var overdue = sessions.drainWithoutLimit();
         if (overdue.isPresent()) {
-            resumeTraffic();
+            resumeTraffic(); // The handover waits for the session, which may take arbitrarily long.
         }
         return overdue;
     }
@@ -37,7 +37,8 @@ record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<Program
         if (program.isPresent() && program.get().isUnhealthy()) {
             program.get().drain(); // A hung program would make each of the following waits last until its timeout.
         }
-        dispatch.pause(sessions::isOver); // No replica works while the term of an ended session is held.
+        // Once the session has ended, stop waiting for deliveries: no replica can work until this term is released.
+        dispatch.pause(sessions::isOver);
         proxy.drain();
         if (program.isPresent()) {
             program.get().drain();

@@ -40,13 +40,13 @@ final class ProxiedRequest {
 
     private final HttpRequest head;
     private final @Nullable Rejection defect;
-    private final @Nullable String forwarded;
+    private final @Nullable String forwarded; // The Incumbent-Forwarded header, or null if a client sent the request.
     private final boolean http10;
     private final boolean keepAlive;
     private final boolean expectsContinue;
     private final boolean webSocket;
     private final long maxBodyBytes;
-    private List<String> proxies;
+    private List<String> proxies; // The instances that have already passed the request to their application.
     private long memoryBytes;
 
     ProxiedRequest(HttpRequest head, long memoryBytes, String clientAddress) {
@@ -134,7 +134,7 @@ final class ProxiedRequest {
         if (defect != null) {
             return defect;
         } else if (forwarded != null && !forwarded.endsWith(identity.nonce())) {
-            return Rejection.RETURNED;
+            return Rejection.RETURNED; // The sending proxy meant to reach another process.
         }
         return proxies.contains(identity.instance()) ? Rejection.LOOP : null;
     }
@@ -144,6 +144,7 @@ final class ProxiedRequest {
         if (!headers.contains(HttpHeaderNames.HOST)) {
             headers.set("Host", route.address().toString());
         }
+        // A proxy holds the body back until the leader responds with HTTP 100, because the request may be returned.
         if (expectsContinue || (hasBody() && route instanceof Route.Remote)) {
             headers.set("Expect", HttpHeaderValues.CONTINUE);
         }
@@ -158,7 +159,7 @@ final class ProxiedRequest {
         return head;
     }
 
-    /** Frees the URI and the headers, once the request can no longer be sent again. */
+    /** Frees the head once it cannot be sent again. The method (as bytes and as text) and {@link #forwarded} remain. */
     void discardHead() {
         head.setUri("/").headers().clear();
         proxies = List.of();

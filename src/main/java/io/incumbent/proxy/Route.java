@@ -14,8 +14,8 @@ sealed interface Route {
     /**
      * To the proxy of another instance.
      *
-     * @param nonce the random value that the leader has registered. It proves that the request comes from its group and
-     *     is meant for this very process, even if another one has taken over its address.
+     * @param nonce the random value that the leader has registered. It proves to the receiver that the request comes
+     *     from its group, and is not meant for an earlier process that had the same address.
      */
     record Remote(ServerAddress address, String instance, String nonce) implements Route {}
 }

@@ -30,7 +30,7 @@ record ApplicationExit(
     /** The exit code for an internal error, from sysexits.h. */
     private static final int EX_SOFTWARE = 70;
 
-    /** How long the shutdown may take after giving up. It calls the stores, which are probably not responding. */
+    /** How long the shutdown may take in {@link #exitPromptly}. It calls the stores, which may not respond. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
@@ -54,10 +54,11 @@ record ApplicationExit(
             LOG.info(report.message());
         }
         switch (ending) {
-            // stepDownAndExit ends the term as "exited", which earlier releases count as a completed run.
-            // The leader of a job rarely lives long enough for the periodic cleanup, so it deletes old runs now.
+            // Only a completed run may use stepDownAndExit. It ends the term with the reason "exited", which earlier
+            // releases take to mean that the job has run.
             case JobEnding.Ran(var term, var result)
             when result instanceof RunResult.Exited || result instanceof RunResult.TimedOut ->
+                // A job's leader rarely lives long enough for the periodic cleanup, so it deletes old runs now.
                 stepDownAndExit(term, report.exitCode(), cleanup::deleteOneBatch);
             // If an OS signal has begun the shutdown, its exit code takes precedence.
             case JobEnding.Ran(var _, RunResult.Stopped _) -> Quarkus.asyncExit(report.exitCode());
@@ -66,11 +67,11 @@ record ApplicationExit(
         }
     }
 
-    private void stepDownAndExit(Term term, int exitCode, Runnable lastWork) {
+    private void stepDownAndExit(Term term, int exitCode, Runnable beforeStepDown) {
         Thread.ofVirtual().name("program-exit").start(() -> {
             try {
                 history.recordExit(term, exitCode);
-                lastWork.run();
+                beforeStepDown.run();
                 exitListener.onProgramExit(term);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();

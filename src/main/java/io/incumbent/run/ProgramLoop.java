@@ -69,7 +69,7 @@ public final class ProgramLoop {
     /** Completes when the program is gone and will never start again. */
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** Completes when all processes of the latest run are gone. */
+    /** Completes when all processes of the latest run are gone. The release of the term waits for it. */
     private volatile CompletableFuture<Void> currentRun = CompletableFuture.completedFuture(null);
 
     private volatile Optional<ProgramCommand.ExitAfterFailure> failureExit = Optional.empty();
@@ -154,7 +154,7 @@ public final class ProgramLoop {
             var _ = currentRun.thenRun(gone::countDown);
         });
         if (thread.getState() == Thread.State.NEW) {
-            return; // The loop will see the request before it can start the program.
+            return; // The loop has not started, so no program is running, and it will see the request first.
         }
         var _ = finished.thenRun(gone::countDown); // A loop that has finished never runs the submitted task.
         // Count short waits instead of measuring the time, so that a pause of this process does not use up the limit.
@@ -222,7 +222,8 @@ public final class ProgramLoop {
     }
 
     private ProgramEvent observe() {
-        // The program may act until the deadline that it is given, so that deadline must survive a crash.
+        // A running program may act until the deadline that it is given, even if this process crashes. The deadline is
+        // therefore saved, so that a restarted process waits for it before releasing the term.
         boolean mustPersist = !isInitProcess && !currentRun.isDone();
         // Read the clock first, so that a pause between the two reads can only make the deadline earlier.
         long now = Kernel.now();

@@ -43,12 +43,10 @@ class IntakeRoute {
     private static final String PATH = "/signals";
     private static final String SOURCE_PATH = "/signals/:source";
 
-    /** Runs before header validation, so that rejections by those checks are recorded too. */
+    /** Runs before header validation, so that the requests that it rejects are recorded too. */
     private static final int BEFORE_VALIDATION_ORDER = Integer.MIN_VALUE + 1;
 
-    /**
-     * Runs after the header checks, but before Quarkus applies its body size limit and dispatches to REST resources.
-     */
+    /** Runs after header validation, but before Quarkus limits the body size and dispatches to REST resources. */
     private static final int RECEIVE_ORDER = Integer.MIN_VALUE + 3;
 
     private static final CharSequence JSON_TYPE = HttpHeaders.createOptimized("application/json");
@@ -83,7 +81,7 @@ class IntakeRoute {
 
     void install(@Observes Router router, RunMode runMode) {
         if (runMode == RunMode.OBSERVE) {
-            return; // Some of these routes run before the path is checked against the list of endpoints.
+            return; // An observer accepts no webhooks, and some of these routes would run before its path filter.
         }
         router.post(PATH).order(BEFORE_VALIDATION_ORDER).handler(rejectionRecorder::observe);
         router.post(PATH).order(RECEIVE_ORDER).handler(this::receive);

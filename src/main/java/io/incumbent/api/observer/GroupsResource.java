@@ -35,13 +35,13 @@ class GroupsResource {
     private static final Problem NO_SUCH_GROUP =
             Problem.of(404, "This database has no such group. GET /groups lists all groups.");
 
-    /** A list of 1,000 groups takes about an eighth of this until the client has read it. */
+    /** Limits concurrent lists to one per 4 MiB of heap. An unread response with 1,000 groups holds about 0.5 MiB. */
     private static final int HEAP_BYTES_PER_LIST = 4 * 1024 * 1024;
 
     private final GroupListCache cache;
     private final QueryRunner runner;
     private final ObjectMapper json;
-    private final RequestQuota lists = new RequestQuota(HEAP_BYTES_PER_LIST);
+    private final RequestQuota quota = new RequestQuota(HEAP_BYTES_PER_LIST);
 
     GroupsResource(GroupListCache cache, QueryRunner runner, ObjectMapper json) {
         this.cache = cache;
@@ -51,7 +51,7 @@ class GroupsResource {
 
     @GET
     public GroupList groups(@Context RoutingContext context) {
-        lists.take(1, RequestQuota.whenResponseEnds(context));
+        quota.take(1, RequestQuota.whenResponseEnds(context));
         return cache.get().orElseThrow(() -> new ProblemException(UNAVAILABLE));
     }
 

@@ -26,17 +26,18 @@ public final class HistoryFormatter {
     private static String[] historyRow(JsonNode entry) {
         boolean isGap = text(entry, "kind").equals("gap");
         var gapLabel = entry.path("idle").asBoolean() ? "(idle)" : "(no leader)";
+        var outage = entry.path("outage");
         return new String[] {
             text(entry, "term"),
             isGap ? gapLabel : text(entry, "instance"),
-            time(entry.path("outage").has("from") ? entry.path("outage") : entry, "from"),
+            time(outage.has("from") ? outage : entry, "from"),
             duration(entry),
             text(entry, isGap ? "cause" : "whyLost"),
-            isGap ? text(entry.path("outage"), "description") : lostDetail(entry)
+            isGap ? text(outage, "description") : lostDetail(entry)
         };
     }
 
-    /** An overrun comes first, because a terminal may truncate the line. */
+    /** The note about work that stopped late precedes the detail, because a terminal may truncate the line. */
     private static String lostDetail(JsonNode entry) {
         var detail = text(entry, "lostDetail");
         return entry.path("workOverran").asBoolean()
@@ -55,11 +56,11 @@ public final class HistoryFormatter {
         };
     }
 
-    private static String duration(JsonNode historyEntry) {
-        var outageMillis = historyEntry.path("outage").path("millis");
+    private static String duration(JsonNode entry) {
+        var outageMillis = entry.path("outage").path("millis");
         return outageMillis.isNumber()
                 ? outageDuration(outageMillis.asLong())
-                : DurationText.of(JsonFields.seconds(historyEntry, "seconds"));
+                : DurationText.of(JsonFields.seconds(entry, "seconds"));
     }
 
     /** Formats an outage exactly like {@code formatDuration} in the web UI, including JavaScript's rounding. */

@@ -28,7 +28,7 @@ final class UpgradeCheck implements Retry.Attempt<String> {
     private final Ticker ticker;
     private final NewVersionFailures failures = new NewVersionFailures();
 
-    private Deadline apiErrorDeadline;
+    private Deadline rejectionDeadline;
 
     UpgradeCheck(SmokeTestSettings settings, KubernetesApi kubernetes, HttpConnector http, Ticker ticker) {
         this.selector = settings.selector();
@@ -37,7 +37,7 @@ final class UpgradeCheck implements Retry.Attempt<String> {
         this.kubernetes = kubernetes;
         this.http = http;
         this.ticker = ticker;
-        this.apiErrorDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
+        this.rejectionDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
     }
 
     @Override
@@ -62,21 +62,24 @@ final class UpgradeCheck implements Retry.Attempt<String> {
     private Rollout readRollout() throws IOException, SmokeTestFailure {
         try {
             var rollout = Rollout.read(kubernetes, selector);
-            apiErrorDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
+            rejectionDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
             return rollout;
         } catch (IOException e) {
             // Restart the grace period, because an API server that has just restarted can reject valid credentials.
-            apiErrorDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
+            rejectionDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
             throw e;
         } catch (SmokeTestFailure e) {
-            if (apiErrorDeadline.hasPassed(ticker.nanos())) {
+            if (rejectionDeadline.hasPassed(ticker.nanos())) {
                 throw e;
             }
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    /** Returns the error if the history is unavailable. A stable leader can be verified without it. */
+    /**
+     * Passes the status of the replicas and the leadership history to {@link #failures}. If no replica provides the
+     * history, returns the last error instead of throwing it, because a stable leader can be verified without it.
+     */
     private Optional<String> collectFailures(Rollout rollout, List<Replica> replicas) {
         var responding = replicas.stream().filter(Replica::responded).toList();
         responding.forEach(failures::observe);

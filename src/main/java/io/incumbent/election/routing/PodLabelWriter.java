@@ -39,8 +39,8 @@ record PodLabelWriter(ApiServer api, Leadership leadership, PodIdentity pod, Str
 
     @Override
     public void prepareAsStandby() throws ApiException, InterruptedException {
-        var _ = findOwnPod(api.listMetadata(
-                Resource.PODS, selector)); // Fails if a permission is missing or the selector is wrong.
+        // Fails if a permission is missing or the selector is wrong.
+        var _ = findOwnPod(api.listMetadata(Resource.PODS, selector));
     }
 
     /**

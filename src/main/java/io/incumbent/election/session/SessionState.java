@@ -39,7 +39,7 @@ record SessionState(
      *
      * @param readyUntil until when the session counts as ready to start work, or empty if it does not
      * @param woken whether it has been sent {@link Response.Wake} since its latest request
-     * @param strict see {@link Request.Idle}
+     * @param strict whether the client announces every stop, so that any other close is a crash
      */
     record Session(Optional<Deadline> readyUntil, boolean woken, boolean strict) {
 

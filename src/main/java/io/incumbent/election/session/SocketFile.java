@@ -128,10 +128,10 @@ public final class SocketFile implements Closeable {
             return;
         }
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            probe.configureBlocking(false); // The backlog of a suspended process may be full.
+            probe.configureBlocking(false); // A blocking connect would hang if the listener's backlog is full.
             probe.connect(UnixDomainSocketAddress.of(path));
         } catch (ConnectException _) {
-            Files.delete(path);
+            Files.delete(path); // No process is listening.
             return;
         }
         throw invalid(path, "another process is listening on it. Give each instance its own socket.");

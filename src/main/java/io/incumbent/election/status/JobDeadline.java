@@ -43,7 +43,7 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
 
     private Instant intervalDeadline(Duration interval, Instant since) {
         var due = since.plus(interval).plus(interval.dividedBy(GRACE_DIVISOR));
-        return allowForPunctualRun(due, /* limitWithoutTimeout= */ due);
+        return postponeForCurrentRun(due, /* limitWithoutTimeout= */ due);
     }
 
     private Instant cronDeadline(Recurrence.Cron cron, Instant since) {
@@ -55,11 +55,11 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
                 Duration.between(scheduled, following).toSeconds() / GRACE_DIVISOR,
                 MIN_CRON_GRACE.toSeconds(),
                 MAX_CRON_GRACE.toSeconds());
-        return allowForPunctualRun(scheduled.plusSeconds(grace), /* limitWithoutTimeout= */ following);
+        return postponeForCurrentRun(scheduled.plusSeconds(grace), /* limitWithoutTimeout= */ following);
     }
 
-    /** Postpones the deadline while a run that started before it is within its timeout. */
-    private Instant allowForPunctualRun(Instant due, Instant limitWithoutTimeout) {
+    /** A run that started by the due time has until its timeout to succeed, or until the given limit if it has none. */
+    private Instant postponeForCurrentRun(Instant due, Instant limitWithoutTimeout) {
         var run = currentRun().orElse(null);
         if (run == null || run.startedAt().isAfter(due)) {
             return due;
@@ -68,7 +68,7 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
         return limit.isAfter(due) ? limit : due;
     }
 
-    /** Without a schedule or a timeout, only the skipped runs reveal that a job hangs. */
+    /** Without a schedule or a timeout, a job is overdue once its current run has caused several skipped runs. */
     private Optional<Instant> blockedSince() {
         var run = currentRun().orElse(null);
         if (run == null || run.timeout().isPresent()) {

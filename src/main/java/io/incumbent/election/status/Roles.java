@@ -32,7 +32,7 @@ public final class Roles {
 
     /**
      * An instance knows whether it is the leader itself. For any other instance, PostgreSQL decides: the holder of the
-     * latest term is the leader until its leadership validity period must have expired, unless it is riding through.
+     * latest term is the leader while its leadership validity period may still be running, or while it rides through.
      */
     private static Optional<Leader> findLeader(GroupSnapshot snapshot, Optional<LeadershipState> local) {
         long latestTerm = snapshot.term().map(TermRow::term).orElse(0L);
@@ -67,6 +67,7 @@ public final class Roles {
         return Leader.of(record.instance(), record.hostname(), record.term().number(), record.since());
     }
 
+    /** The leadership validity period ends no later than the leader's safety margin before the term expires. */
     private static boolean mayBeValid(TermRow term, GroupSnapshot snapshot) {
         var margin =
                 snapshot.instance(term.instance()).flatMap(InstanceRow::margin).orElse(Duration.ZERO);
@@ -106,7 +107,7 @@ public final class Roles {
         var role = roleOf(row);
         var age = heartbeatAge(row);
         boolean stale = age.compareTo(staleAfter) > 0;
-        boolean showsError = role == Role.STORE_ERROR || (role == Role.NO_HEARTBEAT && awaitsReplacement(row));
+        boolean showsError = role == Role.STORE_ERROR || (role == Role.NO_HEARTBEAT && keepsStoreError(row));
         var storeError = showsError ? row.storeError() : Optional.<StoreError>empty();
         var label = role == Role.STORE_ERROR
                 ? storeError.map(it -> it.storeName() + " error: " + it.code()).orElseThrow()
@@ -135,10 +136,10 @@ public final class Roles {
     }
 
     /**
-     * Returns whether the last heartbeat of an instance is recent, and no instance has started since. A standby that
-     * cannot log in stops its heartbeats when it loses its connections, but its store error has not cleared.
+     * A standby that cannot log in also stops sending heartbeats once it loses its connections. Its store error
+     * explains why, so it is shown until the retention has passed or another instance has started in its place.
      */
-    private boolean awaitsReplacement(InstanceRow row) {
+    private boolean keepsStoreError(InstanceRow row) {
         return heartbeatAge(row).compareTo(STORE_ERROR_RETENTION) < 0
                 && snapshot.instances().stream()
                         .noneMatch(other -> other.startedAt().isAfter(row.lastHeartbeat()));

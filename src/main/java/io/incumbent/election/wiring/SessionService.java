@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The application's part in a term. It does nothing unless {@code incumbent.application.socket} is set. */
+/** Serves application sessions. It does nothing unless {@code incumbent.application.socket} is set. */
 @Singleton
 public final class SessionService implements TermWork {
 

@@ -43,7 +43,7 @@ public final class KnownSecrets {
         put(origin, Stream.of(secret));
     }
 
-    /** Like {@link #add}, for the passwords in a URL or a list of URLs. */
+    /** Like {@link #add}, for the passwords in URLs: as written, and decoded with '+' as a space and as itself. */
     public static void addFromUrls(String origin, String urls) {
         put(
                 origin,

@@ -19,7 +19,7 @@ public record DeliveryPause(Optional<String> source, Instant since, Optional<Str
     private static final SqlStatement SELECT_PAUSES =
             SqlStatement.load("webhook/queue_operations.sql", "select_pauses");
 
-    /** Returns the query for the pauses of a group, oldest first. */
+    /** Returns the query for a group's pauses, oldest first. The group is a name or an {@code EachGroup.Column}. */
     public static SqlStatement statement(Object group) {
         return SELECT_PAUSES.with("group_name", group);
     }

@@ -45,20 +45,20 @@ public class PostgresSignalQueries implements SignalQueries {
     @Override
     public String recentTrafficJson() {
         var since = SignalIds.lowerBound(Instant.now().minus(Duration.ofHours(1)));
-        var query = SELECT_TRAFFIC.with("group_name", runner.group()).with("since", since);
+        var query = forGroup(SELECT_TRAFFIC).with("since", since);
         return runner.query(query, row -> row.getString(1)).getFirst();
     }
 
     @Override
     public Optional<Duration> timeSinceQueued(UUID id) {
-        var query = SELECT_TIME_SINCE_QUEUED.with("group_name", runner.group()).with("id", id);
+        var query = forGroup(SELECT_TIME_SINCE_QUEUED).with("id", id);
         return runner.query(query, row -> Duration.ofMillis(row.getLong(1))).stream()
                 .findFirst();
     }
 
     @Override
     public Optional<Details> findById(UUID id) {
-        var query = SELECT_DETAILS.with("group_name", runner.group()).with("id", id);
+        var query = forGroup(SELECT_DETAILS).with("id", id);
         return runner.query(query, PostgresSignalQueries::readDetails).stream().findFirst();
     }
 
@@ -76,29 +76,30 @@ public class PostgresSignalQueries implements SignalQueries {
 
     @Override
     public List<String> sources(int limit) {
-        return runner.query(
-                SELECT_SOURCES.with("group_name", runner.group()).with("limit", limit), row -> row.getString(1));
+        return runner.query(forGroup(SELECT_SOURCES).with("limit", limit), row -> row.getString(1));
     }
 
     @Override
     public DeliveryHealth health() {
         var state = DeliveryState.read(runner);
-        double oldestSeconds = runner.query(
-                        SELECT_OLDEST_WAITING.with("group_name", runner.group()), row -> row.getLong(1) / 1e3)
+        double oldestSeconds = runner.query(forGroup(SELECT_OLDEST_WAITING), row -> row.getLong(1) / 1e3)
                 .getFirst();
         return new DeliveryHealth(counts().dead(), oldestSeconds, state.failing(), state.pauses(), state.rejected());
     }
 
     @Override
     public List<Entry> findNewest(Filter filter, int limit) {
-        var query = SELECT_ENTRIES
-                .with("group_name", runner.group())
+        var query = forGroup(SELECT_ENTRIES)
                 .with("status", filter.status().map(Enum::name))
                 .with("source", filter.source())
                 .with("key", filter.key())
                 .with("before", filter.before())
                 .with("limit", limit);
         return runner.query(query, PostgresSignalQueries::readEntry);
+    }
+
+    private SqlStatement forGroup(SqlStatement query) {
+        return query.with("group_name", runner.group());
     }
 
     private static Entry readEntry(ResultSet row) throws SQLException {

@@ -47,12 +47,12 @@ final class RedisTls {
                 new ReloadingTls(files).live().applyTo(options);
                 options.setTrustAll(false).setHostnameVerificationAlgorithm("HTTPS");
             } else if (named.orElse(null) instanceof VertxCertificateHolder holder) {
-                requireKeyStoreIfConfigured(holder, System.getenv().keySet());
+                rejectNumberedKeyVariables(holder, System.getenv().keySet());
                 new RegistryTls(holder, vertx).applyTo(options);
             } else if (hasQuarkusCa) {
                 options.setTrustAll(false); // Vert.x would otherwise ignore the CA.
             } else if (options.isSsl() && !options.isTrustAll()) {
-                files.load().applyTo(options);
+                files.load().applyTo(options); // No files are set, so this loads only the system's CAs.
             }
         } catch (IOException e) {
             throw new ConfigurationException(e.getMessage(), e);
@@ -82,7 +82,7 @@ final class RedisTls {
     }
 
     /** Quarkus reads a number in a variable name as a list index, and then ignores the variable. */
-    private static void requireKeyStoreIfConfigured(VertxCertificateHolder configuration, Set<String> variables) {
+    private static void rejectNumberedKeyVariables(VertxCertificateHolder configuration, Set<String> variables) {
         var name = configuration.getName().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
         for (var variable : variables) {
             if (configuration.getKeyStore() == null

@@ -3,9 +3,9 @@ package io.incumbent.webhook.dispatch.queue;
 import java.util.Map;
 
 /**
- * Successful deliveries that a claim records in its own transaction, before it looks for signals. The next signal with
- * the same ordering key then takes one commit instead of two. One claim can consist of several transactions, so this
- * object remembers whether one of them has committed. Not thread-safe.
+ * Successful deliveries whose outcomes are recorded in the transaction that claims the next signals. Completing a
+ * signal and claiming the next one with the same ordering key then takes one commit instead of two. Claiming can take
+ * several transactions, so this object remembers whether one of them has recorded the outcomes. Not thread-safe.
  */
 public final class Completions {
 

@@ -36,7 +36,7 @@ class RejectionTotals implements RejectedSignals.LossListener {
     private final ConnectionPool connections;
     private final InstanceIdentity identity;
     private final Ticker ticker;
-    private final BatchQueue<Boolean> writes;
+    private final BatchQueue<Boolean> writes; // Only runs write() serially in the background. The items are dummies.
     private final SequencedMap<Key, Total> totals = new LinkedHashMap<>();
     private boolean writeRequested;
     private boolean stopped;
@@ -75,7 +75,7 @@ class RejectionTotals implements RejectedSignals.LossListener {
     }
 
     private void write() {
-        var statement = takeTotals();
+        var statement = beginWrite();
         try {
             if (connections.withConnection(statement::execute) == 0) {
                 requestWrite(); // The instance has not registered yet.
@@ -85,10 +85,10 @@ class RejectionTotals implements RejectedSignals.LossListener {
             LOG.debug("failed to store the totals of rejected webhooks; retrying", e);
             requestWrite();
         }
-        LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
+        LockSupport.parkNanos(WRITE_INTERVAL.toNanos()); // Delays the next write.
     }
 
-    private synchronized SqlStatement takeTotals() {
+    private synchronized SqlStatement beginWrite() {
         writeRequested = false;
         return SAVE.with("instance", identity.instance())
                 .with("sources", totals.keySet().stream().map(Key::source).toArray(String[]::new))

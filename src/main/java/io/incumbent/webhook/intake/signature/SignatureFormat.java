@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param locations the locations of the signatures
  * @param separator the character that separates multiple signatures
  * @param prefix the prefix of each signature
- * @param idLocations the locations of the signed message ID, which is empty if there is none
+ * @param idLocations the locations of the signed message ID, or an empty list if the provider signs no ID
  */
 public record SignatureFormat(
         String provider,

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decides how long ordered signals wait for the outage buffers of other instances, which may hold earlier ones. The
- * wait has a fixed length, because an instance that started during the outage is not registered yet, and one that has
- * crashed would never report.
+ * Decides how long signals with an ordering key are delayed after a PostgreSQL outage. Other instances may have
+ * buffered earlier signals during the outage, and need time to store them. The delay has a fixed length, because they
+ * cannot be asked: an instance that started during the outage is not registered yet, and a crashed one never responds.
  *
  * <p>An instance whose own buffer stayed empty must also wait, so any sign of a recent outage counts.
  */
@@ -57,7 +57,7 @@ public class RecoveryDelay {
         if (Deadline.after(SLOW_WRITE, arrivalNanos).hasPassed(ticker.nanos())) {
             recordOutage(Duration.ZERO);
         }
-        recordOutage(serverUptime); // A restart of the server is an outage too.
+        recordOutage(serverUptime); // A restart of PostgreSQL is an outage that ended when it started.
         var status = electionStatus.get().orElse(null);
         if (status != null && status.lastError().isPresent()) {
             recordOutage(status.reachable() ? Duration.between(status.since(), clock.instant()) : Duration.ZERO);
@@ -68,7 +68,7 @@ public class RecoveryDelay {
     /**
      * Extends the delay if the outage ended recently.
      *
-     * @param sinceRecovery the time since the outage ended, which is negative if a wall clock was set back
+     * @param sinceRecovery the time since the outage ended. Zero if it is ongoing, negative if a clock was set back.
      */
     private synchronized void recordOutage(Duration sinceRecovery) {
         if (!sinceRecovery.isNegative() && sinceRecovery.compareTo(DELAY) < 0) {
