@@ -18,7 +18,7 @@ class ConcurrencyLimit {
 
     private static final int AFTER_ENDPOINT_CHECK_ORDER = -SecurityHandlerPriorities.AUTHORIZATION + 2;
 
-    /** A waiting request takes about a tenth of this. */
+    /** Each quota admits one request per this many bytes of heap. A waiting request uses about a tenth of that. */
     private static final int HEAP_BYTES_PER_REQUEST = 128 * 1024;
 
     /** Load balancers and applications depend on these. They need no thread, and event streams have their own limit. */

@@ -20,7 +20,7 @@ import java.util.Optional;
 @RegisterForReflection
 public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<DeliveryHealth> deliveries) {
 
-    /** Adds the deliveries. A failure to query them must not hide the status of the election. */
+    /** Queries the health of the deliveries. If that fails, the status of the election is still returned. */
     static StatusResponse of(Evidence evidence, SignalQueries queries) {
         if (evidence.snapshot().isEmpty()) {
             return withoutDeliveries(evidence);

@@ -12,7 +12,7 @@ final class PoolerChecks {
     /** A pooler may choose a server for each session at random, so one session is not enough. */
     private static final int SESSIONS_TO_SAMPLE = 8;
 
-    /** Identifies a database and its server without any privileges, independently of the session's time zone. */
+    /** Needs no privileges and ignores the session's time zone. FOR KEY SHARE makes a pooler use the primary. */
     private static final String SELECT_DATABASE =
             "SELECT extract(epoch FROM pg_postmaster_start_time()) || current_database() FOR KEY SHARE";
 
@@ -48,7 +48,8 @@ final class PoolerChecks {
                         "incumbent.schema.direct-url connects to a different database than incumbent.database.url.",
                         "Set it to the address of the same database on the primary.");
             }
-            return PoolerCheck.adaptToPooler(direct) && !PoolerCheck.receivesNotifications(direct, directConnections)
+            boolean pooled = PoolerCheck.adaptToPooler(direct);
+            return pooled && !PoolerCheck.receivesNotifications(direct, directConnections)
                     ? Result.warning(
                             name,
                             "Notifications do not get through incumbent.schema.direct-url, so Incumbent polls instead.",

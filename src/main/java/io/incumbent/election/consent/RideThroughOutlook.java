@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Determines whether the leader could ride through a PostgreSQL outage that began now, and publishes the result in this
- * instance's row. It also keeps the number of Redis replicas in that row, and adopts the number from the other rows.
+ * Determines whether the leader could ride through a PostgreSQL outage that began now, and whether this instance could
+ * consent to one. It publishes both through the {@link Advertisement}, together with the highest known number of Redis
+ * replicas, which it also adopts from the other instances. An <em>obstacle</em> is what prevents a ride-through.
  */
 public final class RideThroughOutlook implements PollListener {
 
@@ -37,9 +38,9 @@ public final class RideThroughOutlook implements PollListener {
 
     private volatile Map<String, Prospect> prospects = Map.of();
     private Optional<Diagnosis> loggedObstacle = Optional.empty();
-    private boolean loggedSetting;
+    private boolean loggedSettingTooLow;
 
-    /** Whether this instance was granted the lease although another one is the leader. */
+    /** Whether this instance got the lease while another one held the term, and so does not share its lease. */
     private boolean usesOtherLease;
 
     public RideThroughOutlook(Timing timing, RedisReplicas replicas, StoreCalls calls, Advertisement advertisement) {
@@ -58,13 +59,16 @@ public final class RideThroughOutlook implements PollListener {
         });
     }
 
-    /** Follows each step of the election, on its thread. */
+    /** Updates the report after each step of the election, on its thread. A leader reassesses only after a poll. */
     void update(Role role, Event event, Term highestTerm, long now) {
         var previous = advertisement.rideThrough();
-        var obstacle = role instanceof Role.Leader ? previous.obstacle() : initialObstacle();
-        var warning = role instanceof Role.Leader ? previous.warning() : Optional.<String>empty();
-        if (event instanceof Event.MembersPolled && role instanceof Role.Leader leader) {
-            obstacle = obstacle(leader);
+        var obstacle = previous.obstacle();
+        var warning = previous.warning();
+        if (!(role instanceof Role.Leader leader)) {
+            obstacle = initialObstacle();
+            warning = Optional.empty();
+        } else if (event instanceof Event.MembersPolled) {
+            obstacle = assess(leader);
             warning = replicas.settingTooLow().map(Diagnosis::text);
             logReplicas();
         }
@@ -75,14 +79,15 @@ public final class RideThroughOutlook implements PollListener {
         boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
         boolean assessed = !obstacle.equals(initialObstacle()); // Only a leader's assessment replaces the initial one.
         var report = new RideThroughReport(canConsent, obstacle, warning, assessed, replicas.mostSeen());
-        // An instance with another lease needs no extra write, because its repeated claims include the report.
+        // An urgent report gets a write of its own. An instance that uses another lease needs none, because it keeps
+        // trying to claim the term, and each claim includes the report.
         boolean urgent = event instanceof Event.MembersPolled
                 || (canConsent != previous.canConsent() && !usesOtherLease)
                 || report.redisReplicas() > previous.redisReplicas();
         advertisement.setRideThrough(report, enabled && urgent);
     }
 
-    /** A candidate that got the lease, but whose claim another leader blocks, does not share that leader's lease. */
+    /** A candidate claims a term only with the lease, and withdraws as UNVERIFIED if another leader blocks it. */
     private void updateUsesOtherLease(Role role, Event event, long now) {
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Rejected rejected)) {
             usesOtherLease = role instanceof Role.SteppingDown withdrawing
@@ -100,7 +105,7 @@ public final class RideThroughOutlook implements PollListener {
                         : "The setting incumbent.election.database-outage is step-down.");
     }
 
-    private Optional<String> obstacle(Role.Leader leader) {
+    private Optional<String> assess(Role.Leader leader) {
         var known = leader.rideThrough().known();
         if (known.isEmpty()) {
             return initialObstacle();
@@ -134,9 +139,9 @@ public final class RideThroughOutlook implements PollListener {
 
     /** Logs only the obstacles that concern the replicas. The others are brief, or are logged elsewhere. */
     private void logReplicas() {
-        if (!loggedSetting) {
+        if (!loggedSettingTooLow) {
             replicas.settingTooLow().ifPresent(warning -> {
-                loggedSetting = true;
+                loggedSettingTooLow = true;
                 LOG.warn(warning.toLogMessage());
             });
         }

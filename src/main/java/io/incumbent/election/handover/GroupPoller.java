@@ -33,10 +33,10 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     /** Limits the polling rate, because a process that resumes after a pause may receive many notifications at once. */
     private static final Duration MIN_POLL_INTERVAL = HandoverMachine.RESEND_INTERVAL;
 
-    /** Gives a former leader time to save its failure. */
+    /** The first poll of {@link #rankRefresh} waits until the former leader has had time to save its failure. */
     private static final Duration FIRST_RANK_DELAY = Duration.ofMillis(150);
 
-    /** Gives a former leader time to become a standby again if its application restarts. */
+    /** The second poll gives the former leader time to become a standby again if its application restarts. */
     private static final Duration SECOND_RANK_DELAY = Duration.ofMillis(1_500);
 
     private final InstanceIdentity identity;
@@ -137,6 +137,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         inbox.accept(new Event.Tick());
     }
 
+    /** Returns the earliest of the regular or requested poll, an extra poll, and the poll for a handover message. */
     @Override
     public Deadline dueAt() {
         var scheduled = extraPolls.isEmpty()
@@ -176,11 +177,12 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         if (role instanceof Role.Leader) {
             poll.membership().ifPresent(it -> inbox.accept(new Event.MembersPolled(role.bid(), sentAt, it.members())));
         }
+        // Handover messages are also stored in PostgreSQL, in case their notification is lost.
         var stored = poll.peers().handoverMessage().flatMap(Notification::parse);
         if (stored.isPresent() && stored.get() instanceof HandoverMessage message) {
             handover.onNotification(message);
             if (message.isRequest() && message.successor().equals(identity.instance())) {
-                requestPoll(); // The leader's next request will not arrive as a notification either.
+                requestPoll(); // Notifications may be getting lost, so poll for the leader's next request too.
             }
         }
         if (poll.peers().reservedForSelf()) {

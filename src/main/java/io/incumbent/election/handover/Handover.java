@@ -110,13 +110,13 @@ public final class Handover implements TransitionListener, NotificationListener,
      * the leader recently does not wait.
      */
     private void awaitReleases(Deadline deadline) throws InterruptedException {
-        var over = CompletableFuture.anyOf(releases.finished(), waitsCanceled);
+        var releasedOrCanceled = CompletableFuture.anyOf(releases.finished(), waitsCanceled);
         var remaining = deadline.earlier(trustedUntil).remaining(ticker.nanos());
-        if (!over.isDone() && remaining.isPositive()) {
+        if (!releasedOrCanceled.isDone() && remaining.isPositive()) {
             LOG.warn(LogMessage.of("a store has not confirmed the release of leadership; retrying before the shutdown."
                             + " Send SIGTERM or SIGINT again to stop waiting.")
                     .with("atMostMs", remaining.toMillis()));
-            var _ = threads.await(over, remaining);
+            var _ = threads.await(releasedOrCanceled, remaining);
         }
     }
 
@@ -179,8 +179,8 @@ public final class Handover implements TransitionListener, NotificationListener,
     }
 
     /**
-     * Returns the time from which this instance has to poll for a message, because the notification is overdue. A
-     * leader waits for a reply, and a nominee for the release.
+     * If this instance expects a notification, returns the time at which it is overdue and PostgreSQL must be polled
+     * instead. A leader expects its successor's reply, and a nominee expects the release of the term.
      */
     Optional<Deadline> pollFrom() {
         if (driver.state().phase() instanceof Phase.AwaitingReply awaiting) {

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * Notifies subscribers that {@link Leadership#state} may have changed. Subscribers are called after each election step,
- * when this leader's validity period expires, and when another leader's lease is due to expire.
+ * when this leader's validity period expires, and when another leader's lease is due to expire. It also holds the
+ * work in progress that the release of a term must wait for.
  */
 public final class LeadershipNotifier implements LeadershipEvents, TransitionListener {
 

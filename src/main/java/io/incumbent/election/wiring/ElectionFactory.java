@@ -110,8 +110,8 @@ public final class ElectionFactory {
         var failingLeader = new FailingLeader(eligibility, timing, settings.healthBackoff(), threads, handover);
 
         var operators = new CommandHandler(eligibility, inbox, stores, handover);
-        PollListener failures = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());
-        var pollListeners = new ArrayList<>(List.of(failures, precedence, failingLeader));
+        PollListener updateEligibility = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());
+        var pollListeners = new ArrayList<>(List.of(updateEligibility, precedence, failingLeader));
         settings.failbackDelay()
                 .ifPresent(delay -> pollListeners.add(new Failback(delay, timing, advertisement.priority(), handover)));
         var outlook = backend.consents().map(it -> new RideThroughOutlook(timing, it.replicas(), calls, advertisement));
@@ -137,13 +137,13 @@ public final class ElectionFactory {
         // The listeners, in the order in which they are called. The notifier precedes the logs, so that slow console
         // output cannot delay the reaction to a lost leadership.
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence, releases));
-        // In PostgreSQL, an announcement would delay the release, because both use the same connection.
+        // EarlyLogin announces the release. With the lease in PostgreSQL, that would delay it on the same connection.
         if (settings.leaseStore() == LeaseStoreType.REDIS) {
             listeners.add(earlyLogin);
         }
         sessions.ifPresent(listeners::add);
-        boolean checksApplication = sessions.isEmpty() && application.isPresent();
-        if (checksApplication && !eligibility.work().current().checksProgram()) {
+        boolean hasOnlyHealthCheck = sessions.isEmpty() && application.isPresent();
+        if (hasOnlyHealthCheck && !eligibility.work().current().checksProgram()) {
             listeners.addFirst(new UnmanagedApplication(eligibility.work()));
         }
         guard.ifPresent(listeners::add);

@@ -62,7 +62,7 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
         try {
             return derive();
         } catch (ConfigurationException rejection) {
-            // If the TTL alone is rejected too, the cause is another setting, and this call reports it.
+            // The advice below helps only if deriving all three settings works. Otherwise, this throws the real cause.
             new TimingDerivation(config, List.of()).derive();
             throw withAdvice(
                     rejection,
@@ -82,7 +82,7 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
         return ElectionSettings.timing(config, renewInterval, margin, callTimeout);
     }
 
-    /** Renews as often as the call timeout permits, which leaves the most time for a stalled store to recover. */
+    /** A short interval leaves a stalled store more time to recover, but it must not be below the call timeout. */
     private Duration renewInterval(long validityMillis) {
         boolean isTimeoutFixed = explicitKeys.contains(CALL_TIMEOUT);
         long belowHalfOfValidity = (validityMillis - 1) / 2;

@@ -94,6 +94,7 @@ public final class UnderscoreHostTls extends JdkSSLEngineOptions {
         private void indicateServerName(SSLEngine engine) {
             if (host.contains(".")) {
                 var parameters = engine.getSSLParameters();
+                // SNIHostName rejects underscores, so this subclasses its abstract base class.
                 parameters.setServerNames(
                         List.of(new SNIServerName(StandardConstants.SNI_HOST_NAME, host.getBytes(US_ASCII)) {}));
                 engine.setSSLParameters(parameters);

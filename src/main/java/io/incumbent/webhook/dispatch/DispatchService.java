@@ -170,6 +170,7 @@ public class DispatchService {
                 defaults.tags());
     }
 
+    /** The last argument of each rule is the example value that its error message suggests. */
     private static void validate(DispatchConfig config) {
         ConfigRules.requireBetween(PREFIX + "max-in-flight", config.maxInFlight(), 1, MAX_COUNT_SETTING, 32);
         ConfigRules.requireBetween(PREFIX + "batch", config.batch(), 1, MAX_COUNT_SETTING, 100);
@@ -224,7 +225,7 @@ public class DispatchService {
     }
 
     /**
-     * Stops starting deliveries. Blocks until the outcomes of all in-flight deliveries are recorded or the drain
+     * Starts no new deliveries, and blocks until the outcomes of all in-flight deliveries are recorded or the drain
      * timeout expires. Deliveries that take longer continue and keep their claims.
      *
      * @param urgent ends the wait as soon as it returns true

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 /**
  * Finds the signals that match a filter, one page at a time. No index covers completed signals, because it would slow
  * every delivery, so the scan follows the primary key.
+ *
+ * @param notRetriedSince excludes the signals that were retried at or after this time, which is the start of a replay
  */
 record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetriedSince) {
 
@@ -49,14 +51,13 @@ record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetrie
     Page pageAfter(Connection connection, UUID after) throws SQLException {
         var end = findEnd(connection, after, MAX_SCANNED_ROWS);
         var matches = select(connection, after, end, Optional.empty(), PAGE_SIZE);
-        return new Page(
-                matches,
-                matches.size() == PAGE_SIZE ? Optional.of(matches.getLast().signal()) : end);
+        var next = matches.size() == PAGE_SIZE ? Optional.of(matches.getLast().signal()) : end;
+        return new Page(matches, next);
     }
 
     /**
-     * Adds the ordered signals that arrived before one on the page but have a later ID. Instances assign IDs before the
-     * insert, on their own clocks. Left for the next page, such a signal could be overtaken by its successor.
+     * Instances assign IDs before the insert, on their own clocks, so a signal on a later page may have arrived before
+     * one on this page. This adds such signals if they have an ordering key, so that a replay keeps their order.
      */
     Page withEarlierArrivals(Connection connection, Page page) throws SQLException {
         var lastArrival = page.matches().stream().map(Match::arrival).max(Long::compare);

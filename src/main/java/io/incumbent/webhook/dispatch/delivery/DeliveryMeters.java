@@ -21,8 +21,7 @@ final class DeliveryMeters {
         this.tags = tags;
         this.duration = registry.timer("incumbent.delivery", tags);
         // Register the counters at zero, because Prometheus would otherwise miss the first increment.
-        List.of("completed", "failed", "dead", "given_back")
-                .forEach(outcome -> counter(outcome).increment(0));
+        List.of("completed", "failed", "dead", "given_back").forEach(this::counter);
     }
 
     void countOutcome(Outcome outcome) {

@@ -28,21 +28,20 @@ final class ThrottleHold {
     }
 
     /**
-     * Records a throttling response.
+     * Records a throttling response. During a hold, every such response replaces the remaining duration.
      *
      * @param canHold whether this response may start a hold. It is counted either way.
-     * @return whether a hold has started
+     * @return whether a new hold has started
      */
     boolean recordThrottled(Duration retryAfter, boolean canHold, long now) {
-        boolean onHold = remaining(now).isPositive();
+        boolean wasOnHold = remaining(now).isPositive();
         consecutiveThrottles = Math.min(consecutiveThrottles + 1, threshold);
-        boolean startsHold = canHold && consecutiveThrottles == threshold;
-        if (!onHold && !startsHold) {
-            return false;
+        boolean startsHold = !wasOnHold && canHold && consecutiveThrottles == threshold;
+        if (wasOnHold || startsHold) {
+            holdDeadline = Deadline.after(Durations.min(retryAfter, MAX_HOLD), now);
+            consecutiveThrottles = 0;
         }
-        holdDeadline = Deadline.after(Durations.min(retryAfter, MAX_HOLD), now);
-        consecutiveThrottles = 0;
-        return !onHold;
+        return startsHold;
     }
 
     /** Resets the count of consecutive throttling responses. An active hold continues. */

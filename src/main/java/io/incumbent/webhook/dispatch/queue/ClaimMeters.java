@@ -40,8 +40,8 @@ class ClaimMeters {
         this.deadSignals = deadSignals;
         retryCounter = registry.counter("incumbent.dispatch.retries");
         latencyTimer = registry.timer("incumbent.dispatch.latency");
-        // Register the counters at zero, because Prometheus would otherwise miss the first increment. The remaining
-        // causes are HTTP statuses, which are too many to register in advance.
+        // Register the counters at zero, because Prometheus would otherwise miss the first increment. The other
+        // causes of dead-lettering are HTTP statuses, which are too many to register in advance.
         Stream.of("max-age", "worker").forEach(cause -> DeadSignals.counter(registry, cause));
         claimedCounter = registry.counter("incumbent.dispatch.claimed");
         takenOverCounter = registry.counter("incumbent.dispatch.taken.over");

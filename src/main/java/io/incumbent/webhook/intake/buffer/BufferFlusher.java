@@ -34,7 +34,7 @@ public class BufferFlusher {
 
     private static final Log LOG = Log.of(BufferFlusher.class);
 
-    /** The buffer gets half of the memory for request bodies, so that other requests are still admitted. */
+    /** Request bodies may use an eighth of the heap. The buffer gets half, so other requests are still admitted. */
     private static final int HEAP_DIVISOR = 16;
 
     private static final Rejection FULL = new Rejection(Reason.BUFFER_FULL, "The outage buffer is full.");
@@ -53,7 +53,7 @@ public class BufferFlusher {
     private final RateLimitedLog errorLog;
     private final OutageBuffer<Request> buffer;
 
-    /** Combines the requests for a flush, and runs one flush at a time. */
+    /** Runs one flush at a time, for all the requests that are waiting. The values in the queue are ignored. */
     private final BatchQueue<Boolean> flushRequests;
 
     BufferFlusher(
@@ -84,8 +84,8 @@ public class BufferFlusher {
             drop(entry, buffer.isClosed() ? SHUTDOWN : FULL, new IntakeResult.Overloaded());
             return;
         }
-        // An entry that is still buffered when its sender gets a response, which is then an error, moves from the
-        // admission limit to the buffer's capacity. For an entry that has left the buffer, retain has no effect.
+        // If the sender gets a response (an error) while its entry is still buffered, retain charges the entry to the
+        // buffer's capacity, and complete frees its place in the admission limit. Otherwise, retain has no effect.
         var _ = responder.response().thenAccept(response -> {
             buffer.retain(entry);
             responder.complete(response);
@@ -142,7 +142,8 @@ public class BufferFlusher {
     private void finish(Entry<Request> entry, IntakeResult result) {
         var responder = entry.request().responder();
         responder.complete(result);
-        // The sender may have received an error earlier. If it got this result, the HTTP layer records any rejection.
+        // Only the first response is sent, which may have been an earlier error. The HTTP layer records the rejections
+        // that it sends, so only an unsent one is recorded here.
         boolean sent = responder.response().join().equals(result);
         // An earlier attempt with an unknown outcome may have stored the signal, which is then no loss.
         boolean duplicateOfItself = result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());

@@ -93,12 +93,13 @@ final class BodyParser {
     private SignalBody verifyAndRedact(IntakeRequest request, BodySecret secret) throws JsonSyntaxException {
         var body = request.body();
         var redacted = secret.verifyAndRedact(body);
-        // A malformed body with the right secret counts as authenticated, so that its rejection is reported as a loss.
+        // The secret cannot be verified in malformed JSON. If the body contains it anyway, the request counts as
+        // authenticated, so that its rejection is reported as a lost webhook.
         request.head().authenticated().set(redacted.isPresent() || secret.appearsIn(body));
         if (redacted.isPresent()) {
             return redacted.get();
         }
-        // A syntax error takes precedence, because it explains why no secret was found.
+        // This throws for malformed JSON. That error takes precedence, because it explains why no secret was found.
         var _ = jsonReader.readDocument(body.bytes());
         throw invalidSecret(secret);
     }

@@ -1,16 +1,13 @@
 package io.incumbent.webhook.intake.source;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
+import io.incumbent.platform.config.Resources;
+import io.incumbent.platform.config.TextFile;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,6 +30,7 @@ public final class ProviderTable {
 
     private static Provider toProvider(String scheme, Map<String, Map<String, String>> rows) {
         var row = requireNonNull(rows.get(scheme), scheme);
+        // The "scheme" property names the entry to inherit from. An entry without one is named after its Kind.
         var parent = Optional.ofNullable(row.get("scheme")).map(name -> toProvider(name, rows));
         var settings = new HashMap<>(parent.map(Provider::settings).orElse(Map.of()));
         settings.putAll(row);
@@ -48,12 +46,7 @@ public final class ProviderTable {
     }
 
     private static Map<String, Map<String, String>> readRows() {
-        var properties = new Properties();
-        try (var stream = requireNonNull(ProviderTable.class.getResourceAsStream("/senders.properties"))) {
-            properties.load(new InputStreamReader(stream, UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        var properties = TextFile.parseProperties(Resources.readString("/senders.properties"));
         var rows = new HashMap<String, Map<String, String>>();
         for (var key : properties.stringPropertyNames()) {
             int dot = key.indexOf('.');
