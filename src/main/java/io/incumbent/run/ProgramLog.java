@@ -8,27 +8,25 @@ import io.incumbent.run.lifecycle.ProgramCommand;
 /** Logs why the program stops and starts. Under {@code incumbent run}, only warnings and errors appear by default. */
 final class ProgramLog {
 
-    // Operators set log levels by category, so all of these messages use the loop's.
+    // Operators set log levels by category, so these messages use the category of ProgramLoop.
     private static final Log LOG = Log.of(ProgramLoop.class);
 
-    private boolean hasStarted;
-
-    /** The first start needs no line of its own, unless it was delayed, because the election has just been logged. */
-    private boolean wasDelayed;
+    /** False until the first start or delay. An undelayed first start directly follows the election's log line. */
+    private boolean logNextStart;
 
     void record(ProgramCommand command) {
         switch (command) {
             case ProgramCommand.Start(var trust) -> {
-                if (hasStarted || wasDelayed) {
+                if (logNextStart) {
                     LOG.progress(LogMessage.of("starting the program again").with("term", trust.term()));
                 }
-                hasStarted = true;
+                logNextStart = true;
             }
             case ProgramCommand.Terminate(boolean renewalsFailing)
             when renewalsFailing -> LOG.warn("lease renewals are failing; sending SIGTERM to the program");
             case ProgramCommand.ReportOverrun _ -> LOG.warn("the program did not exit within its stop timeout");
             case ProgramCommand.ReportDelayedStart(int failures, var delay) -> {
-                wasDelayed = true;
+                logNextStart = true;
                 LOG.warn(LogMessage.of("program has recently failed shortly after startup; delaying its start")
                         .with("terms", failures)
                         .with("pauseMs", delay.toMillis()));

@@ -1,6 +1,9 @@
 package io.incumbent.run;
 
-/** An instance of an earlier release starts this class if its jar has been upgraded in place while it is running. */
+/**
+ * Keeps the supervisor's former class name working. A running instance of an earlier release still uses this name to
+ * start supervisors, even after its jar has been upgraded in place.
+ */
 final class Supervisor {
 
     private Supervisor() {}

@@ -74,23 +74,20 @@ public record BodyReader(
         }
 
         void start() {
+            // Most bodies arrive with the headers. Deferring this call lets them finish without a timer.
             vertx.runOnContext(_ -> startTimeout());
             request.handler(this::append);
             request.exceptionHandler(_ -> reject(Problem.of(400))); // The connection was closed.
             request.endHandler(_ -> {
                 if (finish()) {
                     var bytes = body.toBytes();
-                    body = new SegmentedBuffer(); // Frees the copy, which would stay until the response is sent.
+                    body = new SegmentedBuffer(); // Frees the segments now instead of after the response.
                     onBody.accept(bytes);
                 }
             });
             request.resume();
         }
 
-        /**
-         * Starts the read timeout unless the body is already complete. Most bodies arrive with the headers and need no
-         * timer.
-         */
         private void startTimeout() {
             if (!finished) {
                 timerId = vertx.setTimer(timeout.toMillis(), _ -> reject(timedOut()));

@@ -84,7 +84,6 @@ class ConnectionLimits {
                 new AcceptLimit("management", MAX_MANAGEMENT_CONNECTIONS, PROBE_REQUEST_TIMEOUT, registry);
     }
 
-    /** Returns the limit of the port with the given local address. */
     AcceptLimit limitFor(SocketAddress localAddress) {
         return localAddress instanceof InetSocketAddress address && address.getPort() == managementPort
                 ? managementLimit

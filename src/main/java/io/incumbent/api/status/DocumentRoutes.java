@@ -40,6 +40,7 @@ class DocumentRoutes {
     private static final Document GROUPS_UI = new Document("/META-INF/groups.html", "text/html");
     private static final Document RUNBOOKS = new Document("/META-INF/runbooks.html", "text/html");
     private static final Document OPENAPI_YAML = new Document("/META-INF/openapi.yaml", "application/yaml");
+    /** {@link #load} converts the YAML resource to JSON. */
     private static final Document OPENAPI_JSON = new Document("/META-INF/openapi.yaml", "application/json");
 
     private final Vertx vertx;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What this instance publishes to the others through its row in PostgreSQL. The store error is written by the poll. All
- * other values are included in every other write to the row. This class is thread-safe.
+ * What this instance publishes to the others through its row in PostgreSQL. Only the periodic poll writes the store
+ * error, and the other writes to the row carry the remaining values. This class is thread-safe.
  */
 public final class Advertisement {
 
@@ -50,7 +50,7 @@ public final class Advertisement {
         return new Rank(priority, eligibility.backoff().failures());
     }
 
-    /** Returns the message that a peer has apparently not received as a notification. The peer polls for it. */
+    /** Returns the handover message that is stored in the row, where a peer that missed the notification finds it. */
     public Optional<String> handoverMessage() {
         return handoverMessage;
     }

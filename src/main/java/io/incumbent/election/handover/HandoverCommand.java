@@ -27,7 +27,10 @@ sealed interface HandoverCommand {
     /** Drains the work. The response is {@link HandoverEvent.DrainFinished}. */
     record DrainWork() implements HandoverCommand {}
 
-    /** Drains the work for a failback. The response can also be {@link HandoverEvent.DrainOverdue}. */
+    /**
+     * Like {@link DrainWork}, but for a failback, which lets a session take as long as it needs. If the session is
+     * still working after the stop timeout, the response is {@link HandoverEvent.DrainOverdue}.
+     */
     record DrainWithoutLimit() implements HandoverCommand {}
 
     record ResumeWork() implements HandoverCommand {}

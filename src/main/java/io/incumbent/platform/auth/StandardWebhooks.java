@@ -29,24 +29,24 @@ public record StandardWebhooks(List<Hmac> keys) {
     private static final int MAX_SECRET_BYTES = 64;
 
     /**
-     * @param key the configuration key to report in an error
+     * @param setting the name of the setting to report in an error
      * @throws ConfigurationException if there are no secrets or one is malformed. The message reveals no secret.
      */
-    public static StandardWebhooks of(String key, List<String> secrets) {
+    public static StandardWebhooks of(String setting, List<String> secrets) {
         return new StandardWebhooks(
-                parseAll(key, secrets, (name, secret) -> Hmac.of("SHA256", decodeSecret(name, secret))));
+                parseAll(setting, secrets, (name, secret) -> Hmac.of("SHA256", decodeSecret(name, secret))));
     }
 
     /**
      * @param parser receives the name under which to report an error, and the secret
      * @throws ConfigurationException if there are no secrets
      */
-    public static <T> List<T> parseAll(String key, List<String> secrets, BiFunction<String, String, T> parser) {
+    public static <T> List<T> parseAll(String setting, List<String> secrets, BiFunction<String, String, T> parser) {
         if (secrets.isEmpty()) {
-            throw new ConfigurationException(key + " is empty: " + secretRequirements());
+            throw new ConfigurationException(setting + " is empty: " + secretRequirements());
         }
         return IntStream.range(0, secrets.size())
-                .mapToObj(i -> parser.apply(key + ", secret " + (i + 1) + " of " + secrets.size(), secrets.get(i)))
+                .mapToObj(i -> parser.apply(setting + ", secret " + (i + 1) + " of " + secrets.size(), secrets.get(i)))
                 .toList();
     }
 
@@ -69,18 +69,17 @@ public record StandardWebhooks(List<Hmac> keys) {
         if (!secret.strip().equals(secret)) {
             throw new ConfigurationException(name + ": remove the leading or trailing whitespace");
         }
-        try {
-            var bytes = secret.startsWith(SECRET_PREFIX)
-                    ? Base64.getDecoder().decode(secret.substring(SECRET_PREFIX.length()))
-                    : new byte[0];
-            if (bytes.length < MIN_SECRET_BYTES || bytes.length > MAX_SECRET_BYTES) {
-                throw new ConfigurationException(name + ": " + secretRequirements());
+        if (secret.startsWith(SECRET_PREFIX)) {
+            try {
+                var bytes = Base64.getDecoder().decode(secret.substring(SECRET_PREFIX.length()));
+                if (bytes.length >= MIN_SECRET_BYTES && bytes.length <= MAX_SECRET_BYTES) {
+                    return bytes;
+                }
+            } catch (IllegalArgumentException _) {
+                // Reported below without the cause, because its message contains characters from the secret.
             }
-            return bytes;
-        } catch (IllegalArgumentException e) {
-            // Omit the cause, because its message contains characters from the secret.
-            throw new ConfigurationException(name + ": " + secretRequirements());
         }
+        throw new ConfigurationException(name + ": " + secretRequirements());
     }
 
     private static String secretRequirements() {

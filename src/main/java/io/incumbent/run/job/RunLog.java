@@ -43,7 +43,7 @@ public final class RunLog {
 
     private static final SqlStatement RECORD_RESULT = SqlStatement.load(FILE, "record_result");
 
-    /** A less precise reading of the clock is repeated, because the uncertainty widens the window. */
+    /** A slower reading of the database clock is repeated, because the uncertainty widens the job's window. */
     private static final Duration ACCEPTABLE_UNCERTAINTY = Duration.ofMillis(100);
 
     private static final int MAX_CLOCK_READINGS = 3;
@@ -77,7 +77,7 @@ public final class RunLog {
     }
 
     /**
-     * Records a run unless another one is in the way. After a failure, calling this again is safe.
+     * Records a run unless another is in its window or still running. After a failure, calling this again is safe.
      *
      * @param extension the time that does not count against the start deadline
      */
@@ -97,7 +97,7 @@ public final class RunLog {
     private RunDecision checkAndRecord(Connection connection, Term term, Duration extension) throws SQLException {
         var invoked = invocationTime(connection);
         var decision = decide(connection, invoked).unlessTooLate(age.get().minus(extension), job.startDeadline());
-        if (!(decision instanceof RunDecision.Vacant(var unknown))) {
+        if (!(decision instanceof RunDecision.Vacant(var unknownRun))) {
             return decision;
         }
         int updated = ofOwnRun(RECORD_START, term)
@@ -109,7 +109,7 @@ public final class RunLog {
         if (updated != 1) {
             throw new SQLException("leadership_history has no row for term " + term + " that can record the run");
         }
-        return new RunDecision.Recorded(term, unknown);
+        return new RunDecision.Recorded(term, unknownRun);
     }
 
     /** Checks the runs without recording one. */
@@ -129,9 +129,9 @@ public final class RunLog {
 
     /** Stores the result, with retries until the lifecycle gives up and ends the process. */
     public ProgramEvent recordResult(Term term, RunResult result) {
-        var endedAt = age.get();
+        var ageAtEnd = age.get();
         try {
-            while (!tryToStore(term, result, endedAt)) {
+            while (!tryToStore(term, result, ageAtEnd)) {
                 Thread.sleep(RETRY_DELAY);
             }
         } catch (InterruptedException _) {
@@ -140,14 +140,14 @@ public final class RunLog {
         return new ProgramEvent.ResultRecorded();
     }
 
-    private boolean tryToStore(Term term, RunResult result, Duration endedAt) {
+    private boolean tryToStore(Term term, RunResult result, Duration ageAtEnd) {
         var stored = StoredResult.of(result);
         try {
             connections.withConnection(connection -> ofOwnRun(RECORD_RESULT, term)
                     .with("outcome", stored.outcome())
                     .with("exit_code", stored.exitCode())
                     .with("leftovers_killed", result instanceof RunResult.Exited exited && exited.leftoversKilled())
-                    .with("delay_ms", age.get().minus(endedAt))
+                    .with("delay_ms", age.get().minus(ageAtEnd))
                     .execute(connection));
             return true;
         } catch (SQLException | RuntimeException e) {
@@ -187,6 +187,7 @@ public final class RunLog {
     }
 
     private RunDecision decide(Connection connection, InvocationTime invoked) throws SQLException {
+        // The row of a leader that is riding through an outage has expired, but its job is still running.
         var state = leadership.state();
         var ridingTerm =
                 state.ridingThrough() ? state.leader().map(LeaderRecord::term).orElse(Term.NONE) : Term.NONE;

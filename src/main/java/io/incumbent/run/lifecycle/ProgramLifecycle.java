@@ -125,7 +125,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
     }
 
     private Transition onUnhealthy(Phase phase, long now) {
-        if (phase instanceof Running running && policy.restart()) {
+        if (phase instanceof Running running && policy.mayRestart()) {
             return to(terminating(running, now), new ProgramCommand.Terminate(/* renewalsFailing= */ false));
         }
         return to(phase);
@@ -231,8 +231,8 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         return switch (phase) {
             case Running running
             when !exited.deadlineExpired() && !isExpected(exited.exitCode()) ->
-                unblocked.precededBy(
-                        new ProgramCommand.ReportFailure(failure(running.term(), exited.exitCode()), policy.restart()));
+                unblocked.precededBy(new ProgramCommand.ReportFailure(
+                        failure(running.term(), exited.exitCode()), policy.mayRestart()));
             // The supervisor enforces the stop timeout shortly before killAt, so an exit that late was forced.
             case Terminating(var term, var killAt)
             when killAt.remaining(now).compareTo(ProgramPolicy.SUPERVISOR_ALLOWANCE) <= 0 ->
@@ -252,7 +252,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
     }
 
     private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {
-        if (!policy.restart()) {
+        if (!policy.mayRestart()) {
             return to(new Finished(), new ProgramCommand.StepDownAndExit(running.term(), exitCode));
         }
         // Every exit counts as a quick failure here, so that no restart is immediate.

@@ -33,8 +33,7 @@ public record ProgramPolicy(
     /** The time allowed for connecting to the stores and joining the election. */
     private static final Duration JOIN_ALLOWANCE = Duration.ofSeconds(10);
 
-    /** Returns whether the program may be restarted on this instance. */
-    boolean restart() {
+    boolean mayRestart() {
         return restartMode != RestartMode.NEVER;
     }
 
@@ -57,12 +56,12 @@ public record ProgramPolicy(
         return Durations.max(worstCaseFailover.plus(JOIN_ALLOWANCE), MIN_LEADER_TIMEOUT);
     }
 
-    /** Returns how long the program may run before it receives SIGTERM, which leaves it a quarter of the period. */
+    /** Unless leadership is renewed, the program receives SIGTERM when a quarter of the validity period remains. */
     Duration timeUntilSigterm(ProgramEvent.Trust trust) {
         return trust.remaining().minus(trustPeriod.dividedBy(4));
     }
 
-    /** Returns the validity period if the program may start, which it may not if it would receive SIGTERM at once. */
+    /** Returns the current validity period if the goal is to run and SIGTERM is not already due. Otherwise empty. */
     Optional<ProgramEvent.Trust> startable(ProgramEvent.Observed observed, ProgramState.Goal goal) {
         return observed.trust()
                 .filter(trust ->

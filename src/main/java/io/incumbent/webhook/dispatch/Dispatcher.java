@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  * Decides when to claim signals for one target, up to the handler's free capacity. The decision performs no I/O, so it
  * runs on whichever thread reports an event, and the dispatcher's own thread only waits for deadlines. Each claim
  * ({@link ClaimRunner}), outcome report, and claim extension ({@link ClaimsInProgress}) runs on a separate thread, so a
- * slow database call delays no other kind of call. Only {@link OrderedCompletions} wait for a claim.
+ * slow database call delays no other kind of call. The exception is {@link OrderedCompletions}: the next claim
+ * records the successful deliveries of signals with an ordering key.
  *
  * <p>A dispatcher runs for the life of the process. While it is paused or this instance is not the leader, no new
  * delivery starts. In-flight deliveries continue, and their claims are extended until the target responds or the
@@ -150,7 +151,6 @@ final class Dispatcher {
         awaitWhile(() -> !urgent.getAsBoolean() && inProgress.hasUnrecordedOutcomes(), REPORT_TIMEOUT);
     }
 
-    /** Starts claiming again after {@link #pause}. */
     synchronized void resume() {
         inProgress.resume();
         wake();
@@ -166,7 +166,7 @@ final class Dispatcher {
         pause(() -> false);
         running = false;
         loop.wake();
-        onEvent(); // The loop may have ended before it saw the last completions.
+        onEvent(); // Reports the ordered completions that the loop may have left behind.
     }
 
     private void awaitWhile(BooleanSupplier condition, Duration timeout) {
@@ -196,8 +196,8 @@ final class Dispatcher {
             try {
                 long now = ticker.nanos();
                 if (!mayClaim()) {
-                    // The iteration would visit every delivery, which is too slow to do for each event. Leave it to the
-                    // dispatcher's thread, which handles many events at once.
+                    // An iteration that may not claim visits every delivery to requeue the unsent ones. That is too
+                    // slow for each event, so leave it to the dispatcher's thread, which handles many events at once.
                     loop.wake();
                     return;
                 }
@@ -238,8 +238,8 @@ final class Dispatcher {
     }
 
     /**
-     * Returns the time until the next claim. If no capacity is free, returns how long to wait for the handler to free
-     * some.
+     * Returns the time until the next claim. If no capacity is free or a claim is active, returns the longest time to
+     * wait for that to change. An event can start an iteration sooner.
      */
     private Duration timeUntilClaim(Capacity capacity, long now) {
         var untilCapacity = handler.timeUntilCapacity();

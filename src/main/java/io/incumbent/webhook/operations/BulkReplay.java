@@ -33,11 +33,12 @@ record BulkReplay(ConnectionPool connections, String group, AuditTrail audit, Lo
         return result;
     }
 
+    /** Joins the replay with the same idempotency key, or else an interrupted one, or else starts a new one. */
     private Optional<Batch> begin(Connection connection, SignalFilter filter, String name, QueueCommand command)
             throws SQLException {
-        var repeated = audit.lockAndFindByKey(connection, ACTION, command);
-        if (repeated.isPresent()) {
-            var start = new BatchCursor(repeated.get(), SignalScan.START);
+        var sameKeyId = audit.lockAndFindByKey(connection, ACTION, command);
+        if (sameKeyId.isPresent()) {
+            var start = new BatchCursor(sameKeyId.get(), SignalScan.START);
             return requeue(connection, filter, start, /* continued= */ false, command);
         }
         var interrupted = audit.findInterruptedReplay(connection, name, filter.source());
@@ -64,7 +65,7 @@ record BulkReplay(ConnectionPool connections, String group, AuditTrail audit, Lo
         if (entry.finished()) {
             return Optional.of(Batch.alreadyFinished(entry.signalCount()));
         }
-        // Use the ranges that the replay began with. A range of completion times ends when the replay began.
+        // Use the original time ranges. A range of completion times must not extend past the start of the replay.
         var completed = entry.completed().after().isPresent()
                 ? entry.completed().endingBy(entry.startedAt())
                 : entry.completed();
@@ -78,8 +79,8 @@ record BulkReplay(ConnectionPool connections, String group, AuditTrail audit, Lo
                 .with("requested_by", command.issuedBy())
                 .execute(connection);
 
-        // An additional, empty step finishes the replay. It shows that the caller has seen the last batch, and will
-        // therefore not repeat the command.
+        // The response to the last batch may be lost, and the caller then repeats the command. The replay therefore
+        // finishes only in an additional, empty step, which shows that the caller has seen the last batch.
         boolean finished = cursor.after().equals(SignalScan.END);
         audit.recordProgress(connection, entry.id(), count, finished);
         var next = new BatchCursor(entry.id(), page.next().orElse(SignalScan.END));

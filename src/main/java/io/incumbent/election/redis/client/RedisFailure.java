@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The kinds of Redis failures, each with troubleshooting advice. Each kind of error reply has a pattern that identifies
- * it. {@link RedisErrorMessage} replaces {@code PASSWORD_KEY} with the name of the setting that is in use.
+ * The kinds of Redis failures, each with troubleshooting advice. An error reply is identified by a pattern, and a
+ * network error by the constant name that {@link Causes#classifyNetworkError} returns. In the advice,
+ * {@link RedisErrorMessage} replaces {@code PASSWORD_KEY} with the name of the setting that is in use.
  */
 public enum RedisFailure implements FailureKind {
     TIMEOUT(Diagnosis.ofRetried(

@@ -23,7 +23,6 @@ final class SentinelAddress {
         return uri.getScheme() + "://" + (isUnixSocket() ? uri.getRawPath() : hostAndPort());
     }
 
-    /** Like {@link #withoutCredentials}, but keeps the credentials of the address. */
     String withCredentials() {
         return uri.getScheme() + "://" + userInfo() + hostAndPort()
                 + query(parameter -> parameter.matches("(user|password)=.*"));

@@ -16,12 +16,13 @@ final class Grants {
     private static final SqlStatement SELECT_INSTANCE_ROLES =
             SqlStatement.load("platform/schema.sql", "select_instance_roles");
 
+    /** The locking clause makes a pooler route the statement to the primary. */
     private static final SqlStatement SET_SCRIPT_PARAMETERS = SqlStatement.of("""
             SELECT set_config('incumbent.schema_name', :schema, true), set_config('incumbent.role_name', :role, true)
                FOR KEY SHARE
             """);
 
-    /** The administrator's script, without its command for psql. */
+    /** The script that administrators run with psql, without the meta-command that only psql understands. */
     private static final SqlStatement SCRIPT =
             SqlStatement.of(Resources.readString("/grants.sql").replace("\\set ON_ERROR_STOP on", ""));
 
@@ -47,7 +48,8 @@ final class Grants {
     /**
      * Logs one warning if unrelated roles can read or write the tables.
      *
-     * @param isInstance false for {@code incumbent migrate}, whose user is usually not the user of the instances
+     * @param isInstance whether this process is an instance. The current user is never reported. {@code incumbent
+     *     migrate} usually connects as another user, so it has to exempt the roles of the instances as well.
      */
     static void warnAboutUnrelatedRoles(Connection connection, boolean isInstance) throws SQLException {
         findUnrelatedAccess(connection, isInstance).ifPresent(warning -> LOG.warn(warning.toLogMessage()));

@@ -9,13 +9,14 @@ import java.util.function.Supplier;
 
 /**
  * Limits what may be sent to a target, based on circuit breakers, Retry-After holds, and rate limits. One set of limits
- * applies to the whole target, and a second set applies only to retries. Not thread-safe.
+ * applies to the whole target, and a second set applies only to retries. A first attempt is called
+ * <i>fresh</i>. Not thread-safe.
  *
  * <p>Only failed first attempts can open the breaker for the whole target. Otherwise the retries of a few signals that
  * always fail would look like an outage. Within one second of a successful delivery, only connection failures can open
  * a breaker, because they cannot be caused by a bad signal. Any success closes both breakers.
  *
- * <p>Each delivery holds a permit. Its result is ignored if the circuit breaker has changed state since the permit was
+ * <p>Each delivery holds a permit. A circuit breaker ignores the result if it has changed state since the permit was
  * issued, because the result no longer reflects the target's condition.
  */
 final class TargetLimits {
@@ -196,7 +197,7 @@ final class TargetLimits {
         return overallLimits.breaker().isClosed();
     }
 
-    /** Returns whether deliveries are probes. The breaker for retries also opens whenever the overall one does. */
+    /** Returns whether either breaker is not closed. The retry breaker opens with the overall one, so it suffices. */
     boolean isProbing() {
         return !retryLimits.breaker().isClosed();
     }

@@ -52,10 +52,15 @@ public class BufferedIntake {
         return enabled && !source.retries();
     }
 
-    /** Submits an authenticated signal without blocking. */
+    /**
+     * Submits a signal without blocking.
+     *
+     * @param authenticated whether the request had a valid token, secret or signature. False for an open source.
+     */
     public void add(UUID id, NewSignal signal, long arrivalNanos, Responder responder, boolean authenticated) {
         Supplier<Duration> age = () -> Duration.ofNanos(ticker.nanos() - arrivalNanos);
         var row = new SignalRow(id, signal, new SignalRow.Arrival(arrivalNanos, /* buffered= */ true));
+        // The digest identifies copies of a signal. With a key derived from the body, the arrival time matters too.
         var digest = signal.key().isDerivedFromBody()
                 ? Optional.<String>empty()
                 : Optional.of(HexFormat.of().formatHex(signal.bodyDigest()));

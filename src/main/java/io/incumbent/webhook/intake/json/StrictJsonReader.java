@@ -104,11 +104,11 @@ public final class StrictJsonReader {
     public JsonDocument readDocument(byte[] body) throws JsonSyntaxException {
         var text = decode(body);
         boolean hasByteOrderMark = text.get(0) == ' ' && body[0] != ' '; // Decoding replaces it with a space.
-        var bestPortability = hasByteOrderMark ? Portability.UNSUPPORTED : Portability.PORTABLE;
+        var portability = hasByteOrderMark ? Portability.UNSUPPORTED : Portability.PORTABLE;
         try {
-            return parse(text, maxTokens.getAsLong(), bestPortability);
+            return parse(text, maxTokens.getAsLong(), portability);
         } catch (LimitExceededException _) {
-            decodeInto(text.clear(), body); // Parsing has overwritten the text.
+            decodeInto(text.clear(), body); // The first attempt has overwritten the text with packed values.
             JsonPruner.prune(text, maxTokens.getAsLong());
             return parse(text, Long.MAX_VALUE, Portability.UNSUPPORTED);
         }
@@ -259,13 +259,12 @@ public final class StrictJsonReader {
         private long readString() throws IOException {
             long handle = values.addText(Kind.STRING, parser);
             var text = values.characters(handle);
-            for (int i = 0; i < text.length(); i++) {
-                char c = text.charAt(i);
-                // For a valid surrogate pair, codePointAt returns the combined code point and i++ skips the low
-                // surrogate. For an unpaired surrogate, it returns the character itself.
-                if (c == 0 || (Character.isSurrogate(c) && Character.codePointAt(text, i++) == c)) {
+            for (int i = 0; i < text.length(); ) {
+                int codePoint = Character.codePointAt(text, i); // A surrogate only if it is unpaired.
+                if (codePoint == 0 || Character.getType(codePoint) == Character.SURROGATE) {
                     markAmbiguous();
                 }
+                i += Character.charCount(codePoint);
             }
             return handle;
         }
