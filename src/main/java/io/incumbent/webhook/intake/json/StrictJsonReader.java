@@ -260,8 +260,9 @@ public final class StrictJsonReader {
             long handle = values.addText(Kind.STRING, parser);
             var text = values.characters(handle);
             for (int i = 0; i < text.length(); ) {
-                int codePoint = Character.codePointAt(text, i); // A surrogate only if it is unpaired.
-                if (codePoint == 0 || Character.getType(codePoint) == Character.SURROGATE) {
+                int codePoint = Character.codePointAt(text, i);
+                boolean isUnpaired = codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
+                if (codePoint == 0 || isUnpaired) {
                     markAmbiguous();
                 }
                 i += Character.charCount(codePoint);
