@@ -20,7 +20,7 @@ final class RunCommand {
 
     private RunCommand() {}
 
-    /** @param decoded the options, in which the program's command has been decoded as text */
+    /** @param decoded the parsed options. Their command is decoded text, which this method replaces with its bytes. */
     static void launch(ProgramOptions decoded, String... args) {
         if (!Kernel.isAvailable()) {
             ExitMessage.exitWithStartupError(

@@ -22,6 +22,7 @@ record LeaderQuery(ConnectionPool pool, InstanceIdentity identity) implements Ro
         if (!identity.isRegistered()) { // The tables may not exist yet.
             return Optional.empty();
         }
+        // An idle instance also looks up each new leader, which must not leave a connection open.
         var found = mayRepeat ? pool.withConnection(this::select) : pool.withTemporaryConnection(this::select);
         if (found.isEmpty()) {
             return Optional.empty();

@@ -53,6 +53,7 @@ final class QueueCommandRequests {
                 @JsonProperty("reason") JsonField reason) {
             var received = parseRange(receivedAfter, receivedBefore);
             var completed = parseRange(completedAfter, completedBefore);
+            // A replay needs either 'completedAfter', or both 'receivedAfter' and 'receivedBefore'.
             if (completed.after().isEmpty() && received.after().isEmpty()) {
                 throw receivedAfter.invalid("the start of the time range to replay, unless 'completedAfter' is set");
             }
@@ -93,9 +94,7 @@ final class QueueCommandRequests {
             var changed = new TimeRange(Optional.empty(), changedBefore.asTimestamp());
             return new BulkDeleteRequest(
                     parseFilter(selected, source, error, exactError, received, changed),
-                    maxCount.asInteger(0, Integer.MAX_VALUE)
-                            .map(Integer::longValue)
-                            .orElse(Long.MAX_VALUE),
+                    maxCount.asLong(0, Integer.MAX_VALUE).orElse(Long.MAX_VALUE),
                     dryRun.asBoolean().orElse(false),
                     parseCursor(cursor),
                     reason.asSingleLine(MAX_REASON_LENGTH));
@@ -110,31 +109,6 @@ final class QueueCommandRequests {
         static DeleteRequest of(@JsonProperty("reason") JsonField reason) {
             return new DeleteRequest(reason.asSingleLine(MAX_REASON_LENGTH));
         }
-    }
-
-    private static SignalFilter parseFilter(
-            DeliveryStatus status,
-            JsonField source,
-            JsonField error,
-            JsonField exactError,
-            TimeRange received,
-            TimeRange changed) {
-        return new SignalFilter(
-                status,
-                source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
-                error.asSingleLine(LogText.MAX_DETAIL_LENGTH),
-                exactError.asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
-                received,
-                changed);
-    }
-
-    private static TimeRange parseRange(JsonField after, JsonField before) {
-        return new TimeRange(after.asTimestamp(), before.asTimestamp());
-    }
-
-    private static Optional<BatchCursor> parseCursor(JsonField cursor) {
-        return cursor.asString().map(text -> BatchCursor.parse(text)
-                .orElseThrow(() -> cursor.invalid("the value of 'next' in the previous response")));
     }
 
     /** A request to retry all signals that match a filter. */
@@ -167,5 +141,30 @@ final class QueueCommandRequests {
                     .filter(status -> status.name().equals(name))
                     .findFirst();
         }
+    }
+
+    private static SignalFilter parseFilter(
+            DeliveryStatus status,
+            JsonField source,
+            JsonField error,
+            JsonField exactError,
+            TimeRange received,
+            TimeRange changed) {
+        return new SignalFilter(
+                status,
+                source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
+                error.asSingleLine(LogText.MAX_DETAIL_LENGTH),
+                exactError.asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
+                received,
+                changed);
+    }
+
+    private static TimeRange parseRange(JsonField after, JsonField before) {
+        return new TimeRange(after.asTimestamp(), before.asTimestamp());
+    }
+
+    private static Optional<BatchCursor> parseCursor(JsonField cursor) {
+        return cursor.asString().map(text -> BatchCursor.parse(text)
+                .orElseThrow(() -> cursor.invalid("the value of 'next' in the previous response")));
     }
 }

@@ -59,11 +59,11 @@ class TermResource {
     private Optional<JsonObject> checkLocally(Term requested, Instant asOf) {
         var expected = Optional.of(requested);
         if (!leadership.term().equals(expected)) {
-            // Skip recordAndGetState(), which would delay a handover until the reported validity period expires.
+            // recordAndGetState() makes a handover wait for the validity period, so call it only if the term matches.
             return Optional.empty();
         }
         var state = leadership.recordAndGetState();
-        return state.term().equals(expected)
+        return state.term().equals(expected) // The term may have ended since the first check.
                 ? Optional.of(toJson(requested, state.instance(), state.trustedFor(), asOf))
                 : Optional.empty();
     }

@@ -28,9 +28,9 @@ record Rollout(int replicas, List<ReleasePod> newPods, boolean complete) {
         if (replicas == 0) {
             return new Rollout(0, List.of(), true);
         }
-        // With the Recreate strategy, a Deployment reports its old revision until the new pods are created.
         boolean controllerIsBehind = workload.at("/status/observedGeneration").asLong()
                 < workload.at("/metadata/generation").asLong();
+        // With the Recreate strategy, a Deployment reports its old revision until it has an updated replica.
         if (controllerIsBehind || workload.at("/status/updatedReplicas").asInt() == 0) {
             throw new IOException(workload.at("/metadata/name").asText() + " has no pod of the new version."
                     + " Check its events and its update strategy, and whether it is paused.");

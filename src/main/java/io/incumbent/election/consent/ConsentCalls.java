@@ -29,8 +29,8 @@ public record ConsentCalls(
     }
 
     /**
-     * Tests what a takeover needs. Polls would prove nothing, because they commit asynchronously and succeed even while
-     * PostgreSQL waits for a synchronous replica.
+     * Tests what a takeover needs: a durable commit, a new login, and an unlocked row. The commit is a heartbeat,
+     * because the regular polls commit asynchronously and succeed even while a synchronous replica is missing.
      */
     private void testTakeover(Consumer<TakeoverResult> onComplete) {
         stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, committed -> {

@@ -86,12 +86,16 @@ public final class Eligibility {
 
     /** Returns why this instance may not bid, or empty if it may. */
     public Optional<ForElection> forElection() {
-        return first(ForElection.class, reason -> !(awaitingSuccessor && isCauseOfHandover(reason)));
+        return first(ForElection.class, reason -> !isWaived(reason));
     }
 
-    /** Until a successor has taken over, the group is better off with its former leader than with none. */
-    private static boolean isCauseOfHandover(ForElection reason) {
-        return reason instanceof Ineligibility.Unhealthy || reason instanceof Ineligibility.Cooldown;
+    /**
+     * A leader that hands over is often unhealthy or in a cooldown. Until a successor has taken over, it may bid
+     * nevertheless, because the group is better off with its former leader than with none.
+     */
+    private boolean isWaived(ForElection reason) {
+        return awaitingSuccessor
+                && (reason instanceof Ineligibility.Unhealthy || reason instanceof Ineligibility.Cooldown);
     }
 
     /** Records whether this instance has handed over its latest term, and no other instance has taken over yet. */
@@ -103,6 +107,7 @@ public final class Eligibility {
         return first(Ineligibility.Unhealthy.class, _ -> true);
     }
 
+    /** Returns whether this instance accepts application sessions, but none is ready to work. */
     public boolean isDetached() {
         return first(Ineligibility.Detached.class, _ -> true).isPresent();
     }

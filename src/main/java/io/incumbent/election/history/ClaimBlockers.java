@@ -18,7 +18,7 @@ final class ClaimBlockers {
 
     private ClaimBlockers() {}
 
-    /** Returns a process ID for each blocked group. It sends no query if all the given groups have a leader. */
+    /** Returns the lowest blocking process ID of each group. It sends no query if all given groups have a leader. */
     static Map<String, Integer> read(QueryRunner runner, Collection<GroupSnapshot> snapshots) {
         if (snapshots.stream().allMatch(ClaimBlockers::isTermHeld) || !mayReadLocks(runner)) {
             return Map.of();

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What PostgreSQL stores about a job, apart from its runs.
+ * What PostgreSQL stores about a job, apart from its runs. An <em>invocation</em> is one {@code incumbent run --once}.
+ * The invocations that begin within one {@code --window} of each other share a single run.
  *
  * @param expectEvery how often the job should succeed, if that has been recorded
  * @param expectedSince when that was first recorded
@@ -50,9 +51,8 @@ public record JobRecord(
     /** Returns the job of one group, or all jobs, by group name. There are none before migration 16. */
     static Map<String, JobRecord> read(QueryRunner runner, Optional<String> group) {
         try {
-            Sql.RowMapper<Map.Entry<String, JobRecord>> mapper =
-                    row -> Map.entry(row.getString("group_name"), fromRow(row));
-            return runner.query(SELECT_JOBS.with("group_name", group), mapper).stream()
+            var query = SELECT_JOBS.with("group_name", group);
+            return runner.query(query, row -> Map.entry(row.getString("group_name"), fromRow(row))).stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         } catch (DatabaseUnavailableException e) {
             if (e.isMissingTable()) {

@@ -26,7 +26,7 @@ public final class CrashRelease implements PeriodicTask {
 
     private static final Log LOG = Log.of(CrashRelease.class);
 
-    /** Leaves room for an election within the limit of ten requests per second, even with a short renew interval. */
+    /** Each store may get ten requests per second. Even with a short renew interval, most remain for the election. */
     private static final Duration MIN_RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final Timing timing;

@@ -18,14 +18,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tests whether a standby could use a store to take over. Its regular requests do not show that, because they use open
- * connections and are rejected before they write.
+ * Tests whether a standby could use a store to take over. Its regular bids do not show that: they reuse open
+ * connections, and while there is a leader, they are rejected before they write anything.
  *
  * <p>The result changes only what is reported. The instance keeps bidding, because the leader's crash may remove the
  * obstacle, for example by freeing a connection.
  */
 public final class StoreCheck implements PeriodicTask {
-    /** A single login can time out on a busy server. */
+    /** A single login can time out on a busy server, so it takes this many failures to report an error. */
     private static final int FAILURE_THRESHOLD = 3;
 
     private static final int RENEWALS_PER_CHECK = 10;

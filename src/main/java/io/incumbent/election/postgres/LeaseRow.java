@@ -46,6 +46,7 @@ record LeaseRow(
     }
 
     static LeaseRow of(ResultSet row) throws SQLException {
+        // Incumbent always stores a valid TTL, so a lease without one was written by another program.
         var leaseOrigin = row.getBoolean("has_valid_ttl") ? Origin.GROUP : Origin.FOREIGN;
         return new LeaseRow(
                 Optional.ofNullable(row.getObject("granted_term", Long.class)).map(Term::new),
@@ -77,24 +78,25 @@ record LeaseRow(
                 row.getString(prefix + "expiry")));
     }
 
-    /** Returns the response to a bid, or to a renewal if {@code hasTerm} is true. */
-    LeaseResponse responseTo(Bid bid, boolean hasTerm) {
+    /** Returns the response to a bid, or to a renewal of its lease. */
+    LeaseResponse responseTo(Bid bid, boolean isRenewal) {
         if (grantedTerm.isPresent()) {
             return new LeaseResponse.Granted(grantedTerm.get());
         }
-        // Another holder's term does not block a renewal. A rejection names this bid's own lease only if
-        // there is no other holder.
+        // A rejection names one holder. In order of preference, that is another bid with the lease, another bid with
+        // the term (which does not block a renewal), or this bid if it has the lease.
         var otherLease = lease.filter(grant -> !grant.isHeldBy(bid));
-        var otherTerm = term.filter(grant -> !hasTerm && !grant.isHeldBy(bid));
+        var otherTerm = term.filter(grant -> !isRenewal && !grant.isHeldBy(bid));
         var blocking = otherLease.or(() -> otherTerm).or(() -> lease);
         if (blocking.isPresent()) {
             return rejection(blocking.get(), otherTerm);
         }
         boolean isReservedForOther = successor.isPresent() && !successor.get().equals(bid.instance());
-        if (isReservedForOther && !hasTerm && !isReleased(bid)) {
+        if (isReservedForOther && !isRenewal && !isReleased(bid)) {
             return new LeaseResponse.Reserved(reservedFor);
         }
-        // The bid was released, a higher term is stored, or the lease became free while the statement was running.
+        // No holder is in the way, so the rejection names this bid. Either the bid was released, a higher term is
+        // stored, or the lease became free while the statement was running.
         return new LeaseResponse.Rejected(new LeaseHolder(bid, Optional.empty()), storedTerm, Duration.ZERO, "");
     }
 
@@ -109,8 +111,8 @@ record LeaseRow(
      */
     private LeaseResponse rejection(Grant grant, Optional<Grant> blockingTerm) {
         var holder = grant.holder();
-        var termRemaining = blockingTerm.map(Grant::remaining).orElse(grant.remaining());
-        var remaining = Durations.max(grant.remaining(), termRemaining);
+        var remaining =
+                Durations.max(grant.remaining(), blockingTerm.orElse(grant).remaining());
         var highestTerm = holder.term().isGreaterThan(storedTerm) ? holder.term() : storedTerm;
         return new LeaseResponse.Rejected(holder, highestTerm, remaining, holder.bid() + " " + grant.expiry());
     }

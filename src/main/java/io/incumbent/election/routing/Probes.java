@@ -31,7 +31,7 @@ class Probes {
         this.routing = routing;
     }
 
-    /** Returns the liveness check, which stays UP while the stores are unavailable. An observer has no loops. */
+    /** Returns the liveness check, which stays UP during store outages. An observer has no loops, so it is UP. */
     @Produces
     @Singleton
     @Liveness
@@ -90,12 +90,12 @@ class Probes {
     @Singleton
     @HealthGroup("serving")
     AsyncHealthCheck serving() {
-        var up = new AtomicBoolean();
+        var lastResult = new AtomicBoolean();
         return leadershipCheck("serving", state -> {
             if (state.role() != PublicRole.STOPPED) {
-                up.set(shouldServe(state));
+                lastResult.set(shouldServe(state));
             }
-            return up.get() && !health.isLeavingServices();
+            return lastResult.get() && !health.isLeavingServices();
         });
     }
 

@@ -14,13 +14,13 @@ record ServicePorts(RoutedService service, Map<Integer, String> ownPorts) {
 
     /** Checks a port with EndpointSlice routing, where Kubernetes ignores its {@code targetPort}. */
     Optional<String> checkAgainstSlices(JsonNode port) {
-        for (var written : service.ports()) {
-            if (matches(port, written.name(), written.protocol())) {
-                return checkTarget(port, written.number(), "its entry in incumbent.kubernetes.application-ports");
+        for (var published : service.ports()) {
+            if (matches(port, published.name(), published.protocol())) {
+                return checkTarget(port, published.number(), "its entry in incumbent.kubernetes.application-ports");
             }
         }
         var expected = service.ports().stream()
-                .map(written -> describe(written.name(), written.protocol()))
+                .map(published -> describe(published.name(), published.protocol()))
                 .toList();
         return Optional.of("port " + describe(port) + " has no endpoint, because the leader publishes only "
                 + String.join(", ", expected) + ". Change the port's name and protocol to match"
@@ -47,6 +47,7 @@ record ServicePorts(RoutedService service, Map<Integer, String> ownPorts) {
         return checkTarget(port, resolved.get().path("containerPort").asInt(), "its targetPort");
     }
 
+    /** Reports a port that is meant for the application, but leads to one of Incumbent's own ports. */
     private Optional<String> checkTarget(JsonNode port, int target, String setting) {
         if (!service.forApplication() || !protocol(port).equals(SlicePort.TCP)) {
             return Optional.empty();

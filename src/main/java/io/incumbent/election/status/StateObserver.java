@@ -23,7 +23,7 @@ public final class StateObserver {
     record Snapshot(
             PublicRole role,
             Optional<LeaderRecord> leader,
-            Optional<Wait.Code> waitingFor,
+            Optional<Wait.Code> waitCode,
             Stores stores,
             boolean eligible,
             Optional<Pause> pause) {}
@@ -33,7 +33,7 @@ public final class StateObserver {
 
     synchronized Revision observe(Snapshot snapshot, Optional<Wait> wait) {
         var now = Instant.now();
-        if (lastSnapshot == null || !lastSnapshot.waitingFor().equals(snapshot.waitingFor())) {
+        if (lastSnapshot == null || !lastSnapshot.waitCode().equals(snapshot.waitCode())) {
             waitingSince = now;
         }
         if (!snapshot.equals(lastSnapshot)) {

@@ -40,7 +40,7 @@ public interface Probe {
     /** Runs the check, and blocks until it has finished or timed out. */
     Result run() throws InterruptedException;
 
-    /** Returns the time after each start during which a liveness probe cannot fail, and another probe cannot pass. */
+    /** Returns the delay after each start. Until it ends, a liveness probe cannot fail and other kinds cannot pass. */
     default Duration initialDelay() {
         return Duration.ZERO;
     }

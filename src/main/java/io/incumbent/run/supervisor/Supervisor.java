@@ -58,7 +58,7 @@ public final class Supervisor {
     private final Alarm alarm = new Alarm();
     private final DeadManSwitch deadManSwitch = new DeadManSwitch(threads::warn);
 
-    // Only the signaler thread uses these two.
+    // Only the signaler thread, which runs the tasks passed to threads.submit(), uses these two.
     private final Set<ProcessHandle> terminatedOrphans = new HashSet<>();
     private final UndeliveredSignals undelivered = new UndeliveredSignals(threads::warn);
 
@@ -94,7 +94,8 @@ public final class Supervisor {
         try {
             Runtime.getRuntime().halt(connectAndRun(Arguments.decode(arguments)));
         } catch (IOException | RuntimeException e) {
-            // The report of an uncaught exception could block, and Incumbent would assume that the program is running.
+            // Printing an uncaught exception could block and keep this process alive. Incumbent would then assume that
+            // the program is running.
             var threads = new SupervisorThreads(() -> {});
             threads.warn("the supervisor cannot start: " + e);
             threads.flushWarnings();
@@ -115,6 +116,7 @@ public final class Supervisor {
         Processes.restoreDefaultAction(Kernel.SIGCHLD); // If it is ignored, the kernel discards exit codes.
         var pipes = SupervisorPipes.connect(arguments.pipeAddress());
         var supervision = new Supervision(arguments.stopTimeout(), arguments.once(), arguments.killMode());
+        // There are no pipes if Incumbent has already exited.
         return pipes.isPresent() ? new Supervisor(supervision, pipes.get()).run() : 0;
     }
 
@@ -139,6 +141,7 @@ public final class Supervisor {
      * which would otherwise delay the start of the program or the SIGKILL at its deadline.
      */
     private void warmUp() {
+        // The run starts at time 0, and its deadline is at time 1.
         State state = new State.Idle();
         for (var event : List.of(new Message.Start(1), new Event.Spawned(1), new Message.Terminate())) {
             state = supervision.step(state, event, 0).state();
@@ -202,7 +205,7 @@ public final class Supervisor {
         try {
             var leftovers = new Leftovers();
             leftovers.kill();
-            killAll(); // Formatting the line is slow, so first kill any process that was just being forked.
+            killAll(); // The snapshot misses a process that was being forked. Kill it before the slow report.
             report(leftovers);
         } catch (RuntimeException e) {
             threads.warn("cannot list the remaining processes: " + e);

@@ -12,7 +12,8 @@ import java.util.Optional;
 public record TimeRange(Optional<Instant> after, Optional<Instant> before) {
 
     public TimeRange {
-        after = after.map(start -> earlier(start, before)); // PostgreSQL rejects reversed bounds.
+        // PostgreSQL rejects reversed bounds, so a start that is later than the end is moved to the end.
+        after = after.map(start -> earlier(start, before));
     }
 
     /** Returns the part of this range before the given time. */

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
  *
  * @param addresses the addresses that the client uses
  * @param legacy the {@code quarkus.redis.tls.*} settings
- * @param hasNamed whether {@code quarkus.redis.tls-configuration-name} is set
+ * @param hasNamedConfig whether {@code quarkus.redis.tls-configuration-name} is set
  */
-record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig legacy, boolean hasNamed) {
+record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig legacy, boolean hasNamedConfig) {
 
     private static final Log LOG = Log.of(RedisTlsWarnings.class);
 
@@ -31,7 +31,7 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
 
     /** Warns about ignored {@code quarkus.redis.tls.*} files. Call this before changing the options from Quarkus. */
     void checkLegacyFiles(NetClientOptions options) {
-        if (hasNamed && (hasLegacyCa() || hasLegacyKey())) {
+        if (hasNamedConfig && (hasLegacyCa() || hasLegacyKey())) {
             LOG.warn(NAMED_KEY + " overrides the certificates in " + LEGACY_KEYS + ". Move them into the named"
                     + " configuration.");
         } else if ((hasLegacyCa() && options.getTrustOptions() == null)
@@ -41,30 +41,31 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
         }
     }
 
+    /** Warns about TLS parameters in an address, and about a plaintext address although a setting asks for TLS. */
     void checkAddresses() {
         if (addresses.stream().anyMatch(TLS_PARAMETER.asPredicate())) {
             LOG.warn("TLS parameters in incumbent.redis.hosts are ignored. Use a rediss:// address, incumbent.redis.ca"
                     + " and incumbent.redis.verify-hostname instead.");
         }
-        var unused = new ArrayList<String>();
-        if (hasNamed) {
-            unused.add(NAMED_KEY);
+        var tlsSettings = new ArrayList<String>();
+        if (hasNamedConfig) {
+            tlsSettings.add(NAMED_KEY);
         }
         if (legacy.enabled() || hasLegacyCa() || hasLegacyKey()) {
-            unused.add(LEGACY_KEYS);
+            tlsSettings.add(LEGACY_KEYS);
         }
         if (config.verifyHostname().orElse(false)) {
-            unused.add("incumbent.redis.verify-hostname");
+            tlsSettings.add("incumbent.redis.verify-hostname");
         }
-        // If these all use TLS, a redis:// address can only come from quarkus.redis.hosts, which overrides them.
+        // quarkus.redis.hosts overrides incumbent.redis.hosts, so the client's addresses can differ from these hosts.
         boolean allHostsUseTls = config.hosts().stream().allMatch(host -> host.startsWith("rediss:"));
         if (allHostsUseTls) {
-            unused.add("rediss:// in incumbent.redis.hosts");
+            tlsSettings.add("rediss:// in incumbent.redis.hosts");
         }
-        if (!unused.isEmpty() && addresses.stream().anyMatch(address -> address.startsWith("redis:"))) {
+        if (!tlsSettings.isEmpty() && addresses.stream().anyMatch(address -> address.startsWith("redis:"))) {
             var source = allHostsUseTls ? "quarkus.redis.hosts" : "incumbent.redis.hosts";
             LOG.warn("a redis:// address in %s does not use TLS, despite %s. Change it to rediss://."
-                    .formatted(source, String.join(" and ", unused)));
+                    .formatted(source, String.join(" and ", tlsSettings)));
         }
     }
 
@@ -96,7 +97,7 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
             }
         }
         if (usesTls() && !stores.isEmpty()) {
-            var fix = hasNamed
+            var fix = hasNamedConfig
                     ? "move it into the configuration that " + NAMED_KEY + " selects"
                     : "set incumbent.redis.ca to it";
             LOG.warn("the Redis client does not use the CA in %s. If that CA is meant for Redis, %s."

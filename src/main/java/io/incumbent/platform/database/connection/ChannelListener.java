@@ -95,7 +95,7 @@ public class ChannelListener {
                     .nextLong());
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
-    /** Held while the connection is in use. It is fair, so that a borrower gets the connection after one poll. */
+    /** Held while the connection is in use. It is fair, so that {@link #tryWithConnection} gets it after one poll. */
     private final ReentrantLock connectionLock = new ReentrantLock(true);
 
     private volatile @Nullable Connection current;
@@ -173,7 +173,7 @@ public class ChannelListener {
         }
     }
 
-    /** The thread exits after the last subscription has ended. */
+    /** Ends the thread after the last subscription, and records that, so that {@link #subscribe} starts a new one. */
     private synchronized boolean keepRunning() {
         running = !subscriptions.isEmpty();
         return running;

@@ -37,7 +37,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
 
     private static final Duration SHORT_BACKOFF = Duration.ofSeconds(2);
 
-    /** Fails if the traffic pool cannot connect, which the direct connection does not reveal. */
+    /** Fails if the traffic pool cannot connect. The setup's own connection may use another URL, and still work. */
     @FunctionalInterface
     interface PoolProbe {
         void check() throws SQLException;
@@ -108,7 +108,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
 
     /** Runs the setup without retries, and returns whether the database is ready. */
     public boolean tryOnce() {
-        deadline = Optional.of(new Deadline(ticker.nanos()));
+        deadline = Optional.of(new Deadline(ticker.nanos())); // It has passed when the first attempt ends.
         start(() -> {});
         return awaitReady();
     }
@@ -177,8 +177,8 @@ public final class DatabaseSetup implements DatabaseReadiness {
     private Optional<Problem> attemptSetup(Duration lockTimeout) throws InterruptedException {
         try (var connection = directConnections.open()) {
             trafficPoolProbe.check();
-            SetupSteps.PollWait keepPolling = delay -> !isPastDeadline() && !awaitStop(delay);
-            return steps.run(connection, lockTimeout, keepPolling).map(Problem::permanent);
+            SetupSteps.PollWait pollWait = delay -> !isPastDeadline() && !awaitStop(delay);
+            return steps.run(connection, lockTimeout, pollWait).map(Problem::permanent);
         } catch (SetupException e) {
             return Optional.of(Problem.permanent(e.problem()));
         } catch (SQLException | RuntimeException e) {
@@ -200,6 +200,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
         return deadline.filter(limit -> limit.hasPassed(ticker.nanos())).isPresent();
     }
 
+    /** Waits for up to the timeout, and returns whether the setup was stopped. */
     private boolean awaitStop(Duration timeout) throws InterruptedException {
         return stopped.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
  * One form of the statement in {@code claim.sql}, which explains why it varies. Each form is parsed only once.
  *
  * @param limit an upper bound on the number of fresh signals, and on the number of retries
- * @param sources the number of source names in the request
+ * @param sourceCount the number of source names in the request
  */
-record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sources) {
+record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sourceCount) {
 
     private static final String TEMPLATE = SqlStatement.source("webhook/claim.sql", "claim");
 
@@ -25,7 +25,7 @@ record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sou
 
     private static final Map<ClaimVariant, SqlStatement> CACHE = new ConcurrentHashMap<>();
 
-    /** Selects the lines that are marked with its name. */
+    /** An option keeps the lines of the template that end with {@code -- if} and its name. */
     enum Option {
         ONE_SCAN,
         EACH_SOURCE,
@@ -36,15 +36,15 @@ record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sou
         SKIP_LARGER
     }
 
-    static ClaimVariant of(ClaimRequest request, SizeLimit sizeLimit, boolean hasMark, int limit) {
+    static ClaimVariant of(ClaimRequest request, SizeLimit sizeLimit, boolean hasLowWaterMark, int limit) {
         var sources = request.sources();
         EnumSet<Option> options;
         if (!sources.inverted()) {
             options = EnumSet.of(Option.EACH_SOURCE, Option.NAMED_SOURCES);
         } else if (sources.names().isEmpty()) {
             options = EnumSet.of(Option.ONE_SCAN);
-        } else if (hasMark) {
-            // Listing the sources would scan all of their dead index entries, and a mark indicates that there are many.
+        } else if (hasLowWaterMark) {
+            // A low-water mark indicates many dead index entries. Listing the sources would scan all of them.
             options = EnumSet.of(Option.ONE_SCAN, Option.SKIP_SOURCES);
         } else {
             options = EnumSet.of(Option.EACH_SOURCE, Option.LIST_SOURCES);
@@ -72,6 +72,6 @@ record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sou
                 .replaceAll(line -> options.contains(Option.valueOf(line.group(1))) ? "$0" : "")
                 .replace("{direction}", newestFirst ? "DESC" : "ASC")
                 .replace("{limit}", Integer.toString(limit))
-                .replace("{sources}", Integer.toString(sources)));
+                .replace("{sources}", Integer.toString(sourceCount)));
     }
 }

@@ -78,6 +78,7 @@ record AuthMethodParser(SourceSettings settings, Provider provider) {
         format.timestamp().ifPresent(timestamp -> checkTimestampIsSigned(timestamp, format.content()));
         var tolerance = format.timestamp().flatMap(_ -> tolerance());
 
+        // Reject the settings that would have no effect with this format.
         if (format.timestamp().isEmpty()) {
             settings.rejectIfConfigured(
                     "tolerance", "the signature has no timestamp. Set timestamp-header, or remove it.");

@@ -36,8 +36,8 @@ record ProxyBypass(String noProxy) {
         var network = NETWORK.matcher(entry);
         if (network.matches()) {
             int prefixLength = Integer.parseInt(network.group(2));
-            var address = ServerAddress.parseIpAddress(host);
-            var base = ServerAddress.parseIpAddress(network.group(1));
+            var address = ServerAddress.parseIpAddress(host).map(InetAddress::getAddress);
+            var base = ServerAddress.parseIpAddress(network.group(1)).map(InetAddress::getAddress);
             return address.isPresent() && base.isPresent() && sharePrefix(address.get(), base.get(), prefixLength);
         }
         var withPort = HOST_AND_PORT.matcher(entry);
@@ -62,10 +62,10 @@ record ProxyBypass(String noProxy) {
         return host.equals(domain) || host.endsWith("." + domain);
     }
 
-    private static boolean sharePrefix(InetAddress first, InetAddress second, int prefixLength) {
-        int bits = first.getAddress().length * Byte.SIZE;
-        var difference = new BigInteger(1, first.getAddress()).xor(new BigInteger(1, second.getAddress()));
-        return first.getAddress().length == second.getAddress().length && difference.bitLength() <= bits - prefixLength;
+    private static boolean sharePrefix(byte[] first, byte[] second, int prefixLength) {
+        int hostBits = first.length * Byte.SIZE - prefixLength;
+        var differingBits = new BigInteger(1, first).xor(new BigInteger(1, second));
+        return first.length == second.length && differingBits.bitLength() <= hostBits;
     }
 
     private static String normalize(String host) {
