@@ -81,7 +81,7 @@ final class PostgresOperatorService implements OperatorService {
     }
 
     @Override
-    public Outcome handOver(Command command, Optional<Long> term, Duration cooldown)
+    public Outcome handOver(Command command, Optional<Long> requestedTerm, Duration cooldown)
             throws SQLException, InterruptedException {
         var deadline = Deadline.after(HANDOVER_TIMEOUT, ticker.nanos());
         var latest = table.latestLeader();
@@ -90,12 +90,12 @@ final class PostgresOperatorService implements OperatorService {
         }
         var leader = latest.get();
         if (!leader.held()) {
-            // A repeated request can arrive between the end of its term and the election.
-            boolean namesEndedTerm = term.equals(Optional.of(leader.term()));
+            // There is no leader. If this is a retry of the request that ended the term, await that handover.
+            boolean namesEndedTerm = requestedTerm.equals(Optional.of(leader.term()));
             var earlier = namesEndedTerm ? table.findHandover(command, leader.term()) : Optional.<Long>empty();
             return earlier.isPresent() ? awaitHandover(command, leader, earlier.get(), deadline) : NO_LEADER;
         }
-        long termToEnd = term.orElse(leader.term());
+        long termToEnd = requestedTerm.orElse(leader.term());
         if (termToEnd < leader.term()) {
             // The term has already ended, so repeating the request does not end another one.
             return new Outcome.Done(latest, table.slowStop(termToEnd));
@@ -119,7 +119,7 @@ final class PostgresOperatorService implements OperatorService {
         return awaitHandover(command, leader, id, deadline);
     }
 
-    /** Waits while the only possible successors have yet to notice that they are eligible again. */
+    /** Lists the candidates. If none can take over, waits for any that have yet to notice they are eligible again. */
     private List<Candidate> awaitCandidates(Optional<String> instance, Deadline deadline)
             throws SQLException, InterruptedException {
         while (true) {
@@ -142,7 +142,8 @@ final class PostgresOperatorService implements OperatorService {
         do {
             try {
                 leader = table.latestLeader().filter(Leader::held);
-                // Query this after the leader. An overrun is recorded before the next term, so it is not missed.
+                // Work that overran its stop timeout is recorded before the next term begins. Querying it after the
+                // leader therefore cannot miss it.
                 slowStop = table.slowStop(former.term());
                 if (leader.isPresent() && leader.get().term() > former.term()) {
                     return outcomeOfElection(command, former, leader.get(), slowStop);

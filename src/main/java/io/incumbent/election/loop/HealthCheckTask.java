@@ -21,7 +21,7 @@ public final class HealthCheckTask implements PeriodicTask {
 
     private static final Duration MAX_START_INTERVAL = Duration.ofSeconds(1);
 
-    /** Checks take CPU time from a starting program, so they begin at least this many check durations apart. */
+    /** Checks take CPU time from a starting program, so they begin this many durations apart, up to the interval. */
     private static final int SPACING_FACTOR = 5;
 
     private record LastCheck(long run, Duration duration) {}
@@ -34,7 +34,7 @@ public final class HealthCheckTask implements PeriodicTask {
 
     private volatile boolean inProgress;
     private volatile LastCheck last = new LastCheck(0, Duration.ZERO);
-    private long startedAt;
+    private long lastStart;
 
     public HealthCheckTask(
             ApplicationHealth health, WorkTracker work, Ticker ticker, Executor threads, Consumer<Event> inbox) {
@@ -43,7 +43,7 @@ public final class HealthCheckTask implements PeriodicTask {
         this.ticker = ticker;
         this.threads = threads;
         this.inbox = inbox;
-        this.startedAt = ticker.nanos() - interval(work.current()).toNanos();
+        this.lastStart = ticker.nanos() - interval(work.current()).toNanos();
     }
 
     @Override
@@ -53,13 +53,12 @@ public final class HealthCheckTask implements PeriodicTask {
             // The end of the check, or the start of the program, wakes the election loop.
             return Deadline.after(Deadline.MAX_DELAY, ticker.nanos());
         }
-        return Deadline.after(Durations.max(interval(current), minSpacing(current)), startedAt);
+        return Deadline.after(Durations.max(interval(current), minSpacing(current)), lastStart);
     }
 
     /**
-     * Returns the least time from the start of the last check to the start of the next one. This is the longer of the
-     * duration of the check plus an equally long pause, and a multiple of that duration. The pause and the multiple are
-     * each capped at the interval.
+     * Returns the least time from the start of the last check to the start of the next one, so that slow checks do not
+     * run back to back. The pause after a check is at least as long as the check, up to one interval.
      */
     private Duration minSpacing(WorkMachine current) {
         // Pauses between the few checks that confirm a failure would delay the failover after a hang.
@@ -72,8 +71,8 @@ public final class HealthCheckTask implements PeriodicTask {
         long interval = current.health().orElseThrow().interval().toNanos();
         long duration = last.duration().toNanos();
         long withPause = duration + Math.min(duration, interval);
-        long multiple = Math.min(SPACING_FACTOR * duration, interval);
-        return Duration.ofNanos(Math.max(withPause, multiple));
+        long cpuSpacing = Math.min(SPACING_FACTOR * duration, interval);
+        return Duration.ofNanos(Math.max(withPause, cpuSpacing));
     }
 
     private static Duration interval(WorkMachine current) {
@@ -89,7 +88,7 @@ public final class HealthCheckTask implements PeriodicTask {
     @Override
     public void run(Role role, long now) {
         long run = work.current().run().number();
-        startedAt = now;
+        lastStart = now;
         inProgress = true;
         try {
             threads.execute(() -> check(run, now));

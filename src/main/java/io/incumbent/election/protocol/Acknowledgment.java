@@ -19,8 +19,8 @@ public record Acknowledgment(OptionalInt expected, int received, Duration leaseR
     }
 
     /**
-     * Ends a validity period before the acknowledged lease expires. After a failover of Redis, the replicas may have
-     * acknowledged an earlier grant than the latest one. Without replicas, there is no limit.
+     * Shortens a validity period so that it ends before the acknowledged lease expires. That lease can be older than
+     * the latest grant after a failover of Redis. If Redis has no replicas, the period is unchanged.
      */
     Deadline limit(Deadline trust, long sentAt, Duration margin) {
         return expected.equals(OptionalInt.of(0))

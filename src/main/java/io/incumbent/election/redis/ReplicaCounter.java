@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts the replicas of Redis. The lease scripts return {@code INFO replication} with their reply, so this normally
- * takes no request. WAIT is used only where a ride-through would depend on it.
+ * Counts the replicas of Redis, all of which must acknowledge the lease during a ride-through. The lease scripts return
+ * {@code INFO replication} with their reply, so counting normally takes no request. If a ride-through needs it, the
+ * WAIT command replaces INFO for counting, or is tested as the means to get acknowledgments.
  */
 public final class ReplicaCounter {
 
@@ -72,7 +73,7 @@ public final class ReplicaCounter {
         return latestWait;
     }
 
-    /** Returns whether the offsets or WAIT are known to provide acknowledgments, or none are needed. */
+    /** Acknowledgments come from the replication offsets in INFO or from WAIT. Without replicas, none are needed. */
     private boolean canGetAcknowledgments(ReplicationInfo info) {
         boolean offsetsSuffice = info.hasPosition() && timing.allowsPeriodicAcknowledgments();
         return offsetsSuffice || waitWorks || replicas.expected().orElse(0) == 0;
@@ -83,7 +84,10 @@ public final class ReplicaCounter {
         return mayNeedReplicas && latestWait.isDone() && nextWaitAt.hasPassed(ticker.nanos());
     }
 
-    /** The first count delays the status and {@code incumbent check}. Later ones leave more time for a slow replica. */
+    /**
+     * The first timeout is short, because the status and {@code incumbent check} wait for the first count. Later ones
+     * leave more time for a slow replica.
+     */
     private Duration waitTimeout() {
         return waitWorks ? timing.renewInterval().multipliedBy(3).dividedBy(4) : FIRST_WAIT_TIMEOUT;
     }
@@ -107,7 +111,7 @@ public final class ReplicaCounter {
                         info.id(), grant.epoch(), grant.synchronizations(), info.respondingReplicas()));
     }
 
-    /** Waits for one more replica than is known. WAIT returns as soon as there is one, or else at its timeout. */
+    /** Counts by waiting for one more replica than is known, repeatedly, until WAIT times out with fewer. */
     private Uni<Void> countWithWait(Duration timeout) {
         int sought = replicas.mostSeen() + 1;
         return redis.wait(Integer.toString(sought), Long.toString(Math.max(1, timeout.toMillis())))
@@ -121,7 +125,7 @@ public final class ReplicaCounter {
     }
 
     private void onWaitResult(boolean works) {
-        // A WAIT that has worked is repeated with the next report if it fails once. Other failures start a backoff.
+        // Back off after a failure, unless the previous WAIT worked. In that case, the next report retries it.
         if (!works && !waitWorks) {
             nextWaitAt = Deadline.after(timing.renewInterval().multipliedBy(RENEWALS_UNTIL_RETRY), ticker.nanos());
         }

@@ -84,8 +84,8 @@ public record RoutingSettings(
         }
         var entries = config.applicationPorts();
         if (name.isPresent() != entries.isPresent()) {
-            throw new ConfigurationException(errorMessagePrefix() + " both " + nameKey + " and " + portsKey
-                    + " to route your application's traffic. Set " + (name.isPresent() ? portsKey : nameKey) + " too");
+            throw modeRequires("both " + nameKey + " and " + portsKey + " to route your application's traffic. Set "
+                    + (name.isPresent() ? portsKey : nameKey) + " too");
         }
         var ports = SlicePort.parseAll(portsKey, entries.orElse(List.of()));
         return name.map(service -> new RoutedService(service, /* forApplication= */ true, ports));
@@ -105,7 +105,7 @@ public record RoutingSettings(
     URI apiUrl() {
         var token = config.credentials().resolve("token");
         if (!Files.isReadable(token)) {
-            throw new ConfigurationException(errorMessagePrefix() + " a service account token, but " + token
+            throw modeRequires("a service account token, but " + token
                     + " is missing or unreadable. Mount the token (automountServiceAccountToken), or set " + KEY_PREFIX
                     + "credentials");
         }
@@ -124,22 +124,22 @@ public record RoutingSettings(
         var host = environment.apply("KUBERNETES_SERVICE_HOST");
         var port = environment.apply("KUBERNETES_SERVICE_PORT");
         if (host == null || port == null) {
-            throw new ConfigurationException(
-                    errorMessagePrefix() + " the address of the Kubernetes API, but KUBERNETES_SERVICE_HOST or"
-                            + " KUBERNETES_SERVICE_PORT is not set. Run this instance in a pod, where Kubernetes sets"
-                            + " both, or set "
-                            + KEY_PREFIX + "api-url");
+            throw modeRequires("the address of the Kubernetes API, but KUBERNETES_SERVICE_HOST or"
+                    + " KUBERNETES_SERVICE_PORT is not set. Run this instance in a pod, where Kubernetes sets"
+                    + " both, or set "
+                    + KEY_PREFIX + "api-url");
         }
         return ServiceAccount.apiUrl(host, port);
     }
 
     private <T> T required(String key, Optional<T> value) {
-        return value.orElseThrow(() -> new ConfigurationException(errorMessagePrefix() + " " + KEY_PREFIX + key
+        return value.orElseThrow(() -> modeRequires(KEY_PREFIX + key
                 + ", but that setting is missing. The Helm chart sets it automatically; see"
                 + " docs/configuration.md"));
     }
 
-    private String errorMessagePrefix() {
-        return "incumbent.routing is " + mode.name().toLowerCase(Locale.ROOT) + ", which requires";
+    private ConfigurationException modeRequires(String requirement) {
+        return new ConfigurationException(
+                "incumbent.routing is " + mode.name().toLowerCase(Locale.ROOT) + ", which requires " + requirement);
     }
 }

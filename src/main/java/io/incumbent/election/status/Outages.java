@@ -19,7 +19,8 @@ import java.util.Set;
  * Measures and describes periods without a leader.
  *
  * <p>The moment of a crash is unknown, so the outage is measured from the leader's last renewal. The TTL and the
- * worst-case failover time start at the same point, which makes the three figures comparable.
+ * worst-case failover time start at the same point, which makes the three figures comparable. After a graceful release,
+ * the outage is measured from the release.
  */
 final class Outages {
 
@@ -42,7 +43,8 @@ final class Outages {
 
     /**
      * Adds the outage to a history entry. The cause of a gap is not stored until the gap ends, so an open gap takes it
-     * from the current state. An idle gap has no outage, unless it is open and an instance is waiting for a leader.
+     * from the current state. An idle gap, which lies between two runs of a job, is an outage only while it is open and
+     * an instance is failing to become the leader.
      *
      * @param snapshot the current state of the group, which is needed only for an open gap
      */
@@ -68,6 +70,7 @@ final class Outages {
     /** Returns the outage that a gap in the history represents. */
     static Outage of(Entry gap) {
         var releaseReason = Optional.ofNullable(gap.releaseReason());
+        // The cause is either a condition that blocked the election, or the reason why the term ended.
         var cause = Objects.requireNonNullElse(gap.cause(), EXPIRED);
         var blocker = Blocker.fromCode(cause);
         var gapLength = Duration.ofNanos(Math.round(gap.seconds() * 1e9));
@@ -76,7 +79,6 @@ final class Outages {
         var end = Objects.requireNonNullElseGet(gap.to(), () -> gap.from().plus(gapLength));
         boolean ongoing = gap.to() == null;
 
-        // The cause of a gap is either a blocker of the election or the reason why the term ended.
         var lossReason = releaseReason.orElse(blocker.isPresent() ? EXPIRED : cause);
         var description = describe(gap.instance(), lossReason, blocker, /* holderIsRunning= */ false, ongoing);
         if (!ongoing && cause.equals(EXPIRED) && gapLength.compareTo(Timing.TAKEOVER_ALLOWANCE) > 0) {

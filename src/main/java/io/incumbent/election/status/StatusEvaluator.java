@@ -24,7 +24,7 @@ public final class StatusEvaluator {
     private final Evidence evidence;
     private final Optional<LeadershipState> local;
     private final Optional<TermRow> term;
-    private final Optional<Roles> roles;
+    private final Optional<Roles> roles; // Empty if PostgreSQL did not respond.
     private final Optional<Leader> leader;
     private final List<InstanceStatus> instances;
     private final Optional<LeadershipState.Pause> pause;
@@ -37,7 +37,7 @@ public final class StatusEvaluator {
         this.evidence = evidence;
         this.local = evidence.local();
         this.term = evidence.snapshot().flatMap(GroupSnapshot::term);
-        this.roles = evidence.snapshot().map(snapshot -> new Roles(snapshot, evidence.local()));
+        this.roles = evidence.snapshot().map(snapshot -> new Roles(snapshot, local));
         this.leader = roles.isPresent()
                 ? roles.get().leader()
                 : local.flatMap(Roles::selfAsLeader).or(() -> local.flatMap(Roles::ridingLeader));
@@ -118,7 +118,7 @@ public final class StatusEvaluator {
         var threat = election.threatTo(current);
         threat.ifPresent(findings::add);
         findings.addAll(work.findings(leaderWithKnownWork()));
-        // The status says nothing about a failover while something more urgent is wrong, or while it is paused.
+        // Describe the failover only if it is not paused, and no finding so far has determined the group's state.
         boolean describesFailover = pause.isEmpty()
                 && findings.stream().allMatch(finding -> finding.state().isEmpty());
         findings.addAll(jobActivity.findings());
@@ -133,8 +133,10 @@ public final class StatusEvaluator {
         if (threat.isEmpty() && !jobActivity.isRunning()) {
             standbys.storeErrors().ifPresent(findings::add);
         }
-        var warning = rideThrough(current).map(GroupStatus.RideThrough::warning);
-        warning.map(StatusEvaluator::unsafeRideThrough).ifPresent(findings::add);
+        rideThrough(current)
+                .map(GroupStatus.RideThrough::warning)
+                .map(StatusEvaluator::unsafeRideThrough)
+                .ifPresent(findings::add);
         return findings;
     }
 
@@ -175,7 +177,7 @@ public final class StatusEvaluator {
                 .formatted(pause.reason().map(" (reason: %s)"::formatted).orElse(""));
     }
 
-    /** Every invocation of a job leaves a stopped instance behind, so only the most recent leader is listed. */
+    /** Every invocation of a job leaves a stopped instance behind, so of those only the latest leader is listed. */
     private List<InstanceStatus> listedInstances() {
         if (!jobActivity.isIdle() && !jobActivity.isRunning()) {
             return instances;

@@ -76,8 +76,8 @@ public sealed interface Notification {
     String RELEASE_ANNOUNCED_TEXT = "prepare - 0";
 
     /**
-     * Returns the text that is published on the channel. It always has several words, which distinguishes it from
-     * a release notification.
+     * Returns the text that is published on the channel. It always has several words, because a single word is read as
+     * the bid of a released lease.
      */
     default String text() {
         return switch (this) {
@@ -91,19 +91,19 @@ public sealed interface Notification {
     }
 
     /**
-     * Parses a notification. Returns empty for a text that should only trigger a bid, which includes any unknown text.
-     * {@link StepDownAnnounced} is deliberately not parsed, because a standby confirms its availability by bidding.
+     * Parses a notification, or returns empty for any other text, to which a standby reacts by bidding. That includes
+     * the text of {@link StepDownAnnounced}, because bidding is how a standby confirms its availability.
      */
     static Optional<Notification> parse(String text) {
-        if (text.equals(COMMAND_ISSUED_TEXT)) {
-            return Optional.of(new CommandIssued());
-        }
-        if (text.equals(CONSENT_REQUESTED_TEXT)) {
-            return Optional.of(new ConsentRequested());
-        }
-        if (text.equals(RELEASE_ANNOUNCED_TEXT)) {
-            return Optional.of(new ReleaseAnnounced());
-        }
+        return switch (text) {
+            case COMMAND_ISSUED_TEXT -> Optional.of(new CommandIssued());
+            case CONSENT_REQUESTED_TEXT -> Optional.of(new ConsentRequested());
+            case RELEASE_ANNOUNCED_TEXT -> Optional.of(new ReleaseAnnounced());
+            default -> parseHandover(text);
+        };
+    }
+
+    private static Optional<Notification> parseHandover(String text) {
         var matcher = HANDOVER_PATTERN.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();

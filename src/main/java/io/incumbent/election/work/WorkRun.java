@@ -21,6 +21,7 @@ public record WorkRun(
     /** How far a program with a health check has come in this run. Other work is always ready. */
     public enum Stage {
         UNCHECKED,
+        /** The program has yet to pass its readiness probe. */
         NOT_READY,
         READY
     }
@@ -28,9 +29,7 @@ public record WorkRun(
     /** Whether the run has failed. Each run fails at most once. */
     public enum Verdict {
         NONE,
-        /**
-         * The program stopped without a failure before its first passed check. The next run continues its start time.
-         */
+        /** The program stopped without a failure before it passed a check. The term's next run inherits the age. */
         RECYCLED_WHILE_STARTING,
         /** The work has failed, and is ending on its own. */
         ENDING,
@@ -80,9 +79,9 @@ public record WorkRun(
     }
 
     WorkRun next(Term nextTerm, WorkState state, boolean needsCheck) {
-        var startingFor = verdict == Verdict.RECYCLED_WHILE_STARTING && nextTerm.equals(term) ? age : Duration.ZERO;
+        var inheritedAge = verdict == Verdict.RECYCLED_WHILE_STARTING && nextTerm.equals(term) ? age : Duration.ZERO;
         var firstStage = needsCheck ? Stage.UNCHECKED : Stage.READY;
-        return new WorkRun(number + 1, nextTerm, state, startingFor, Duration.ZERO, firstStage, Verdict.NONE);
+        return new WorkRun(number + 1, nextTerm, state, inheritedAge, Duration.ZERO, firstStage, Verdict.NONE);
     }
 
     WorkRun after(Duration elapsed) {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps one source's backlog from delaying the other sources of a target. Claims take the oldest signals. While there
- * is a backlog, some claims are first offered to the sources that have not had a turn in the current round. The round
- * ends when those sources cannot fill a claim.
+ * Keeps one source's backlog from delaying the other sources of a target. An ordinary claim takes the oldest signals of
+ * all sources. If it finds a backlog, a <em>round</em> begins, in which some claims are <em>turns</em>: they prefer
+ * the sources that the round has not served yet. The round ends when those cannot fill a claim, or the backlog is gone.
  */
 final class SourceRotation {
 
@@ -27,21 +27,21 @@ final class SourceRotation {
 
     private final SourceSelection sources;
     private final Set<String> served = new HashSet<>();
-    private Deadline nextTurn;
+    private Deadline nextTurnAt;
 
     SourceRotation(SourceSelection sources, long now) {
         this.sources = sources;
-        this.nextTurn = new Deadline(now);
+        this.nextTurnAt = new Deadline(now);
     }
 
     /** Returns the sources that get the first offer of the next claim, or empty if it is an ordinary claim. */
     synchronized Optional<SourceSelection> nextTurn(long now) {
         boolean hasOneSource = !sources.inverted() && sources.names().size() == 1;
         boolean roundInProgress = !served.isEmpty();
-        if (!roundInProgress || hasOneSource || !nextTurn.hasPassed(now)) {
+        if (!roundInProgress || hasOneSource || !nextTurnAt.hasPassed(now)) {
             return Optional.empty();
         }
-        nextTurn = Deadline.after(MIN_TURN_INTERVAL, now);
+        nextTurnAt = Deadline.after(MIN_TURN_INTERVAL, now);
         return Optional.of(sources.without(served));
     }
 

@@ -49,7 +49,7 @@ class RedisConnections implements RedisClient {
                 .setInternalBlockingPoolSize(2)
                 .setFileSystemOptions(
                         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false))));
-        // Quarkus builds the options only while it creates a client, so create one and discard it.
+        // ClientOptions can capture the options only while Quarkus creates a client, so create one and discard it.
         var clientConfig =
                 Optional.ofNullable(quarkusConfig.clients().get(clientName)).orElseThrow();
         var core = vertx.getDelegate();

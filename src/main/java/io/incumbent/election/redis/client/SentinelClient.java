@@ -27,7 +27,7 @@ final class SentinelClient implements PooledClient {
 
     static final String LOOKUP_FAILED = "Cannot connect to any of the provided endpoints";
 
-    /** A shorter list is repeated, because one address can be a load balancer in front of several Sentinels. */
+    /** With fewer addresses, a lookup repeats them, because each can be a load balancer for several Sentinels. */
     private static final int MIN_ATTEMPTS = 3;
 
     private final Vertx vertx;
@@ -40,7 +40,7 @@ final class SentinelClient implements PooledClient {
     /** The index of the Sentinel that responded last, which is queried first. */
     private volatile int preferred;
 
-    private @Nullable Future<Redis> lookup;
+    private @Nullable Future<Redis> cachedLookup;
     private @Nullable Primary primary;
     private boolean closed;
 
@@ -79,17 +79,16 @@ final class SentinelClient implements PooledClient {
 
     /** Runs at most one lookup at a time, so that a late reply cannot replace the result of a newer lookup. */
     private synchronized Future<Redis> currentPrimary() {
-        var current = lookup;
-        if (current == null) {
-            current = findPrimary().map(this::switchTo);
-            lookup = current;
-            current.onComplete(_ -> vertx.setTimer(Math.max(1, options.getTopologyCacheTTL()), _ -> expireLookup()));
+        if (cachedLookup == null) {
+            cachedLookup = findPrimary().map(this::switchTo);
+            cachedLookup.onComplete(
+                    _ -> vertx.setTimer(Math.max(1, options.getTopologyCacheTTL()), _ -> expireLookup()));
         }
-        return current;
+        return cachedLookup;
     }
 
     private synchronized void expireLookup() {
-        lookup = null;
+        cachedLookup = null;
     }
 
     private Future<String> findPrimary() {
@@ -146,7 +145,7 @@ final class SentinelClient implements PooledClient {
             previous.client().close();
         }
         if (closed) {
-            next.client().close(); // The lookup has outlasted its request.
+            next.client().close(); // close() was called during the lookup.
         }
         return next.client();
     }

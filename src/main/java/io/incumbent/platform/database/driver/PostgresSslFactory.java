@@ -99,7 +99,7 @@ public final class PostgresSslFactory extends WrappedFactory {
         var certificate = Optional.of(certificateFile(properties));
         var key = keyFile(properties);
         if (hasPemKey(properties)) {
-            // The trust manager is not used. Naming a CA file only avoids loading the system's CAs.
+            // The certificate doubles as the CA file only to avoid loading the system's CAs, which are not used here.
             return load(new TlsFiles(NAMES, certificate, certificate, Optional.of(key)))
                     .keyManager()
                     .orElseThrow();
@@ -112,7 +112,7 @@ public final class PostgresSslFactory extends WrappedFactory {
                 certificate.get().toString(), key.toString(), passwordCallback(properties), isDefault);
     }
 
-    /** The driver reads only the key with the alias {@code user}. Without such a key, this method accepts any. */
+    /** The driver's key manager reads only the alias {@code user}, so the JDK's is used for a file without it. */
     private static KeyManager pkcs12KeyManager(Path file, CallbackHandler passwords) throws IOException, SQLException {
         try (var content = Files.newInputStream(file)) {
             var request = new PasswordCallback("sslpassword", false);

@@ -22,7 +22,7 @@ public final class LockHolders {
             "Grant it EXECUTE on the functions pg_lock_status, pg_stat_get_activity and pg_blocking_pids.");
 
     private static final String FILE = "platform/lock_holders.sql";
-    private static final SqlStatement BEGIN = SqlStatement.load(FILE, "begin");
+    private static final SqlStatement SET_UP = SqlStatement.load(FILE, "begin");
     private static final SqlStatement SELECT_HOLDERS = SqlStatement.load(FILE, "select_holders");
     private static final SqlStatement TERMINATE = SqlStatement.load(FILE, "terminate");
 
@@ -38,7 +38,7 @@ public final class LockHolders {
                 row.getBoolean("has_waiter"),
                 Sql.optionalString(row, "role_name").orElse(""),
                 Sql.optionalString(row, "application_name").orElse(""));
-        return BEGIN.then(SELECT_HOLDERS.with("group_name", group).with("schema_key", SCHEMA_LOCK_KEY))
+        return SET_UP.then(SELECT_HOLDERS.with("group_name", group).with("schema_key", SCHEMA_LOCK_KEY))
                 .query(connection, mapper);
     }
 
@@ -61,10 +61,10 @@ public final class LockHolders {
         return row.getBoolean("writes") ? new LockHolder.Writer() : new LockHolder.Maintenance();
     }
 
-    /** Returns whether the backend was signaled. It is not if it has moved on, or if this role may not signal it. */
+    /** Returns false if the backend has made progress since it was listed, or if this role may not signal it. */
     static boolean terminate(Connection connection, LockHolder holder) throws SQLException {
         try {
-            return BEGIN.then(TERMINATE
+            return SET_UP.then(TERMINATE
                             .with("pid", holder.pid())
                             .with("client_wait", holder.clientWait().orElseThrow()))
                     .queryFirst(connection, row -> row.getBoolean(1))

@@ -20,7 +20,8 @@ public interface StallLimits {
             case LockHolder.Fenced _ -> Optional.of(fence);
             case LockHolder.FencedApplication(var limit) -> Optional.of(limit).filter(Duration::isPositive);
             case LockHolder.Migration(var locksTables) -> locksTables ? Optional.of(migration) : Optional.empty();
-            // An abandoned transfer would block migrations and occupy a pooler's connection indefinitely.
+            // Even a transfer that blocks no statement has a limit. If it were abandoned, it would block later
+            // migrations and occupy a pooler's connection indefinitely.
             case LockHolder.Transfer _ -> Optional.of(blocking ? write : BodyTransfer.LIMIT);
             case LockHolder.Exchange _ -> Optional.of(write);
             case LockHolder.Writer _ -> blocking ? Optional.of(write) : Optional.empty();

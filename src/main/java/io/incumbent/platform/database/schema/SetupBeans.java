@@ -78,6 +78,7 @@ class SetupBeans {
                     .with("key", "incumbent.schema.lock-timeout")
                     .with("value", ConfigRules.formatDuration(configured.get())));
         }
+        // A configured timeout applies to all attempts. Otherwise, an occasional attempt waits as long as is safe.
         var regular = Durations.min(configured.orElse(renewalTimeout.dividedBy(2)), max);
         var extended = configured.isPresent() ? regular : max;
         return new LockTimeouts(regular, extended, LockTimeouts.stallLimit(config, leadershipValidity));

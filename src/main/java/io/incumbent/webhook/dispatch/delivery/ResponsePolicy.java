@@ -108,15 +108,12 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
             return new Verdict.Inconclusive();
         }
         var delay = retryAfter(response);
-        if ((status == TOO_MANY_REQUESTS || status == SERVICE_UNAVAILABLE) && delay.isPositive()) {
-            return new Verdict.Throttling(delay);
+        if (status == TOO_MANY_REQUESTS || status == SERVICE_UNAVAILABLE) {
+            return delay.isPositive() ? new Verdict.Throttling(delay) : new Verdict.Failing(/* unreachable= */ false);
         }
         return switch (HttpStatusClass.valueOf(status)) {
             case SUCCESS -> new Verdict.Healthy();
-            case CLIENT_ERROR ->
-                status == TOO_MANY_REQUESTS
-                        ? new Verdict.Failing(/* unreachable= */ false)
-                        : new Verdict.Inconclusive();
+            case CLIENT_ERROR -> new Verdict.Inconclusive();
             default -> new Verdict.Failing(/* unreachable= */ false);
         };
     }
@@ -139,7 +136,7 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
         }
     }
 
-    /** Netty parses all three formats of RFC 9110, but would ignore the numeric offset that some servers send. */
+    /** Tries the JDK first, because Netty, which parses all three formats of RFC 9110, ignores numeric zone offsets. */
     private static Optional<Instant> parseDate(String value) {
         try {
             return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from));

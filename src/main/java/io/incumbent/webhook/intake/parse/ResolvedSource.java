@@ -41,10 +41,7 @@ public record ResolvedSource(
 
     /** Returns the handshakes that match the head of a POST request. Its body decides whether it is one of them. */
     List<Handshake> possibleHandshakes(IntakeRequest.Head head) {
-        if (settings.isEmpty() || settings.get().handshakes().isEmpty()) {
-            return List.of();
-        }
-        return settings.get().handshakes().stream()
+        return settings.map(Source::handshakes).orElse(List.of()).stream()
                 .filter(handshake -> handshake.matchesHead("POST", head.values()))
                 .toList();
     }

@@ -28,6 +28,7 @@ import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
@@ -107,13 +108,16 @@ public class IntakePipeline implements Intake {
         this.writeQueue = new BatchQueue<>(
                 "intake", config.writers(), config.batchSize(), PendingSignal::bodySize, writer::write, threads, loops);
         int parserThreads = parserThreadCount(config.maxBodyBytes());
-        this.parseQueue = new BatchQueue<>(
-                "intake-parse", parserThreads, 1, _ -> 0, tasks -> tasks.forEach(Runnable::run), threads, loops);
+        this.parseQueue = taskQueue("intake-parse", parserThreads, threads, loops);
         // A separate queue keeps a flood of forged signatures from delaying the large bodies of other sources.
-        this.verifyQueue = new BatchQueue<>(
-                "intake-verify", parserThreads, 1, _ -> 0, tasks -> tasks.forEach(Runnable::run), threads, loops);
+        this.verifyQueue = taskQueue("intake-verify", parserThreads, threads, loops);
         this.verificationSlots = new Semaphore(Math.clamp(config.maxWaiting() / 4, 1, MAX_PENDING_VERIFICATIONS));
         meters.registerGauge("incumbent.signals.waiting", admission, AdmissionLimit::requestsInProgress);
+    }
+
+    private static BatchQueue<Runnable> taskQueue(String name, int workers, Executor threads, Loops loops) {
+        return new BatchQueue<>(
+                name, workers, /* maxBatchSize= */ 1, _ -> 0, tasks -> tasks.forEach(Runnable::run), threads, loops);
     }
 
     private static int parserThreadCount(long maxBodyBytes) {
@@ -176,7 +180,7 @@ public class IntakePipeline implements Intake {
     /** Skips a request that timed out in a queue, unless any instance may store it: its sender may never retry. */
     private void processUnlessTimedOut(IntakeRequest request, ResolvedSource source, Ticket ticket) {
         if (ticket.isDone() && !source.standbyMayStore()) {
-            ticket.complete(new IntakeResult.Unavailable());
+            ticket.complete(new IntakeResult.Unavailable()); // The response has been sent; this frees the ticket.
         } else {
             process(request, source, ticket);
         }
@@ -199,6 +203,7 @@ public class IntakePipeline implements Intake {
     }
 
     private void queueSignal(NewSignal signal, IntakeRequest request, ResolvedSource source, Ticket ticket) {
+        // Some resends can be recognized only by their timing, so record when the request arrived and if it succeeded.
         boolean mayBeResend = signal.key().resends().isPresent();
         if (mayBeResend) {
             var key = RequestTable.RequestKey.of(signal);

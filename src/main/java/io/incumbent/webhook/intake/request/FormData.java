@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * because they stop at {@code #} or after a number of fields. The rest of the body would be delivered although no
  * signature covers it.
  *
- * @param fields the names and values with one character for each byte. Decoding them could take six times the memory.
+ * @param fields the names and values, with each byte as one character. Decoded text could take six times the memory.
  */
 public record FormData(Map<String, List<String>> fields) {
 

@@ -58,6 +58,7 @@ class ArrivalOrder {
      * Delays the ordered signals that were inserted for the rows, and sorts the queues of their ordering keys.
      *
      * @param rows rows of one source
+     * @param delay how long the signals wait for earlier ones that may still be in the buffers of other instances
      * @param since the earliest time of arrival that this transaction has written
      */
     void delayAndReorder(Connection connection, List<SignalRow> rows, Duration delay, Instant since)
