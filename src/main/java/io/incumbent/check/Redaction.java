@@ -77,7 +77,7 @@ public final class Redaction {
         if (PUBLIC_PARAMETER.matcher(parameter).matches()) {
             return parameter;
         }
-        boolean mayBeBase64Token = parameter.matches("[^=]*=+"); // Its padding makes it look like a name.
+        boolean mayBeBase64Token = parameter.matches("[^=]*=+"); // With its padding, it looks like "name=".
         var named = PARAMETER.matcher(parameter);
         return named.matches() && !mayBeBase64Token ? named.group(1) + "=" + REDACTED : REDACTED;
     }

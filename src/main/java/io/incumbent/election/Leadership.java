@@ -42,7 +42,8 @@ public interface Leadership {
      * balancers may not have applied yet. Requests that are meant for the leader can then reach this instance. This
      * gives the instance no right to act as the leader.
      *
-     * <p>To avoid missing the moment of a step-down, call this method after {@link #term}.
+     * <p>Call {@link #term} first. In the opposite order, a step-down between the two calls could make the instance
+     * appear to be neither the leader nor handing over.
      */
     boolean isHandingOver();
 

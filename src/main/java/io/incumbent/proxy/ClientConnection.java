@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientConnection {
 
-    /** How long a client may keep sending after its last response. Many clients read only after their upload. */
+    /** How long a client may keep sending after the last response. Many clients finish an upload before they read. */
     private static final Duration MAX_LINGER = Duration.ofSeconds(30);
 
     private final ClientConnections connections;
@@ -53,7 +53,7 @@ final class ClientConnection {
         channel.buffers().expectInput(activeAt);
     }
 
-    /** Does whatever is now possible on both sockets. A nested call only schedules another iteration. */
+    /** Does whatever is now possible on both sockets. A reentrant call only makes the outer call run another step. */
     void advance() {
         needsStep = true;
         if (advancing || closed) {
@@ -167,9 +167,10 @@ final class ClientConnection {
     }
 
     /**
-     * Returns the buffer loans of both sockets early. WebSockets and event streams are mostly idle, and reconnect
-     * together after a handover. If they kept their loans for the usual time, the pool would run low, and connections
-     * that are opened meanwhile would get a small TCP window, which cannot grow later.
+     * Called when a WebSocket or an event stream starts, to give back early the buffer space that both sockets have
+     * borrowed from the shared pool. Such streams are mostly idle, and reconnect together after a handover. If they
+     * kept the space for the usual time, the pool would run low, and connections that are opened meanwhile would get a
+     * small TCP window, which cannot grow later.
      */
     void onStreamStarted() {
         long now = System.nanoTime();

@@ -45,7 +45,7 @@ class StatusResource {
     private final MetricsSnapshots snapshots;
     private final DatabaseLocation databaseLocation;
 
-    /** The fingerprint for each ID of this instance. The ID can change until it is registered. */
+    /** Caches the database fingerprint. It depends on the instance ID, which can change until it is registered. */
     private final Map<String, String> fingerprints = new ConcurrentHashMap<>();
 
     StatusResource(
@@ -78,27 +78,27 @@ class StatusResource {
     @GET
     @Path("leader")
     public Response leader() {
-        return leadership(state -> state.term().isPresent());
+        return respond(state -> state.term().isPresent());
     }
 
     @GET
     @Path("follower")
     public Response follower() {
-        return leadership(health::isStandby);
+        return respond(health::isStandby);
     }
 
     @GET
     @Path("leadership")
     @Produces(MediaType.APPLICATION_JSON)
     public Response leadership() {
-        return leadership(_ -> true);
+        return respond(_ -> true);
     }
 
     /**
-     * Builds the leadership response. The clock is read before the state, so that {@code asOf + trustedForMillis} is
-     * never later than the actual end of the validity period.
+     * Returns the leadership state, with status 200 if it passes {@code isOk} and 503 otherwise. The clock is read
+     * before the state, so that {@code asOf + trustedForMillis} is never later than the end of the validity period.
      */
-    private Response leadership(Predicate<LeadershipState> isOk) {
+    private Response respond(Predicate<LeadershipState> isOk) {
         var asOf = Instant.now();
         var state = leadership.recordAndGetState();
         var json = new JsonObject()

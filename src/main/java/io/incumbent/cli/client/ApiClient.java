@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 
 /**
  * Calls the HTTP API of one instance. It reports a connection failure or an error response as a {@link CommandFailure}.
- * It sends the token only after it has identified the listener as an instance of the expected group, and it never
- * follows a redirect.
+ * It sends the token only after it has identified the <em>listener</em>, the server that responds at the URL, as an
+ * instance of the expected group. It never follows a redirect.
  */
 public final class ApiClient implements ElectionSource {
 
@@ -187,7 +187,7 @@ public final class ApiClient implements ElectionSource {
 
     private HttpResult send(String method, String path, Map<String, String> extraHeaders, String body)
             throws IOException {
-        var _ = requireInstance();
+        var _ = requireInstance(); // Throws before the token could reach any other server.
         var headers = new HashMap<>(extraHeaders);
         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
         if (!body.isEmpty()) {

@@ -75,16 +75,17 @@ record WebhookChecks(SmokeTestSettings settings, HttpConnector http, Retry retry
     }
 
     private static Outcome parseOutcome(HttpResult response) throws IOException, SmokeTestFailure {
-        var status = response.json().path("status").asText();
-        if (response.status() >= 500 || (response.status() == 200 && status.equals("rejected"))) {
+        var bodyStatus = response.json().path("status").asText();
+        // HTTP 200 reports its outcome in the body. Any other response is identified by its status code.
+        var outcome = response.status() == 200 ? bodyStatus : String.valueOf(response.status());
+        if (response.status() >= 500 || outcome.equals("rejected")) {
             throw new IOException(describe(response)); // Retry, because the request may have reached a standby.
         }
-        var bodyStatusOrErrorCode = response.status() == 200 ? status : String.valueOf(response.status());
-        return switch (bodyStatusOrErrorCode) {
+        return switch (outcome) {
             case "accepted" -> Outcome.ACCEPTED;
             case "duplicate" -> Outcome.DUPLICATE;
             case "401" -> Outcome.UNAUTHENTICATED;
-            case String _ -> throw new SmokeTestFailure(describe(response));
+            default -> throw new SmokeTestFailure(describe(response));
         };
     }
 

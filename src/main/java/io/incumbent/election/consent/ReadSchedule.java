@@ -8,19 +8,21 @@ import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
 /**
- * What determines when a standby reads the mailbox. In a healthy group, it never does.
+ * Decides when a standby reads the mailbox in Redis, which holds the leader's request for consent and the replies. In a
+ * healthy group, it never does.
  *
- * @param leaseExpiry when the lease of the last known leader expires. Without a leader, there can be no request.
+ * @param leaseExpiry when the lease of the last known leader expires. After that, no leader can send a request.
  * @param retryingBids whether the latest bid failed or won the lease. Either is followed by more requests to Redis,
  *     which leave no room within the rate limit for reading the mailbox.
  * @param databaseFailing whether this instance's latest read of the term failed
  * @param notified whether a notification has arrived since the latest read
- * @param lastReadAt the time from which the delay before the next read counts
+ * @param delayFrom when the delay before the next read starts, which is normally the time of the latest read
  */
 record ReadSchedule(
-        Deadline leaseExpiry, boolean retryingBids, boolean databaseFailing, boolean notified, long lastReadAt) {
+        Deadline leaseExpiry, boolean retryingBids, boolean databaseFailing, boolean notified, long delayFrom) {
 
     static ReadSchedule initial(long now) {
+        // The delay starts one interval in the past, so that the first read does not have to wait.
         return new ReadSchedule(new Deadline(now), false, false, false, now - Timing.CONSENT_POLL_INTERVAL.toNanos());
     }
 
@@ -31,34 +33,35 @@ record ReadSchedule(
      */
     Optional<Deadline> dueAt(boolean hasRequest, boolean missesNotifications, long now) {
         if (notified) {
-            return Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL.dividedBy(2), lastReadAt));
+            return Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL.dividedBy(2), delayFrom));
         }
         boolean mayMissRequest = (databaseFailing || missesNotifications) && !leaseExpiry.hasPassed(now);
         return (hasRequest || mayMissRequest) && !retryingBids
-                ? Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL, lastReadAt))
+                ? Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL, delayFrom))
                 : Optional.empty();
     }
 
     ReadSchedule after(Event event, long now) {
         return switch (event) {
             case Event.ConsentRequested() ->
-                new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ true, lastReadAt);
+                new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ true, delayFrom);
             case Event.TermRead(var _, var response) ->
-                new ReadSchedule(leaseExpiry, retryingBids, response == ReadResponse.FAILED, notified, lastReadAt);
+                new ReadSchedule(leaseExpiry, retryingBids, response == ReadResponse.FAILED, notified, delayFrom);
             case Event.LeaseResponded responded -> afterBid(responded.response(), now);
             case Event _ -> this;
         };
     }
 
-    /** A new reply is sent without a delay, so it takes the place of the next read. This limits the request rate. */
+    /** A new reply is sent immediately. To stay within the rate limit, the next read then waits one more interval. */
     ReadSchedule afterRead(boolean hasNewReply, long now) {
-        long countedAt = hasNewReply ? now + Timing.CONSENT_POLL_INTERVAL.toNanos() : now;
-        return new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ false, countedAt);
+        long nextDelayFrom = hasNewReply ? now + Timing.CONSENT_POLL_INTERVAL.toNanos() : now;
+        return new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ false, nextDelayFrom);
     }
 
     private ReadSchedule afterBid(LeaseResponse response, long now) {
         var expiry =
                 switch (response) {
+                    // Only a holder with a term record is a leader. Any other holder is still a candidate.
                     case LeaseResponse.Rejected rejected
                     when rejected.holder().record().isPresent() -> Deadline.after(rejected.remaining(), now);
                     case LeaseResponse.Rejected _, LeaseResponse.Reserved _, LeaseResponse.Granted _ ->
@@ -66,6 +69,6 @@ record ReadSchedule(
                     case LeaseResponse.Failed _ -> leaseExpiry;
                 };
         boolean retrying = response instanceof LeaseResponse.Granted || response instanceof LeaseResponse.Failed;
-        return new ReadSchedule(expiry, retrying, databaseFailing, notified, lastReadAt);
+        return new ReadSchedule(expiry, retrying, databaseFailing, notified, delayFrom);
     }
 }

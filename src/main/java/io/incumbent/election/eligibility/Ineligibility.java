@@ -12,7 +12,7 @@ public sealed interface Ineligibility {
             case Detached _ -> "detached";
             case Unhealthy _, FailedHealthCheck _ -> "unhealthy";
             case Backoff _ -> "backoff";
-            // For a cordon, the store keeps the value "cordoned" that the operator's command has written.
+            // The cordon command writes "cordoned" to the column, and the store does not replace that with this value.
             case ByOperator _, SteppingDown _ -> "ineligible";
         };
     }

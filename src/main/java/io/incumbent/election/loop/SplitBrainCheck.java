@@ -35,7 +35,6 @@ public final class SplitBrainCheck implements PeriodicTask {
     private volatile Deadline dueAt;
     private volatile Optional<PendingMismatch> pendingMismatch = Optional.empty();
 
-    /** An abandoned lease or term expires by {@code transientUntil}. A mismatch that lasts longer is a split brain. */
     private record PendingMismatch(SplitBrain mismatch, Deadline transientUntil) {}
 
     public SplitBrainCheck(
@@ -67,9 +66,10 @@ public final class SplitBrainCheck implements PeriodicTask {
         stores.submit(
                 CallKind.LEASE_READ,
                 () -> stores.lease().holder(timing.callTimeout()),
-                redis -> redis.ifPresent(holder -> readBack(ownRecord, holder, now)));
+                response -> response.ifPresent(redis -> readBack(ownRecord, redis, now)));
     }
 
+    /** An expired term counts as held if it has this leader's bid or, on a standby, the lease holder's bid. */
     private void readBack(Optional<LeaderRecord> ownRecord, Optional<LeaseHolder> redis, long now) {
         stores.submit(CallKind.READ_BACK, stores.terms()::readBack, response -> {
             var expected = ownRecord.map(LeaderRecord::bid).or(() -> redis.map(LeaseHolder::bid));
@@ -87,6 +87,7 @@ public final class SplitBrainCheck implements PeriodicTask {
         } else {
             trackMismatch(SplitBrain.between(redis, postgres), now);
         }
+        // A standby's consent logic needs to know when both stores name the same leader.
         if (ownRecord.isEmpty() && isSameTerm(redis.flatMap(LeaseHolder::record), postgres)) {
             inbox.accept(new Event.StoresAgreed(postgres.orElseThrow().term()));
         }

@@ -30,8 +30,13 @@ import java.util.concurrent.Callable;
 @Singleton
 public final class ElectionConnections implements PoolStates {
 
-    // These timeouts are percentages of the call timeout.
+    /**
+     * How long a call waits for a connection, as a percentage of the call timeout. It must be below 100. Otherwise,
+     * each call would queue behind an abandoned one, and the pool would never open a connection.
+     */
     private static final int ACQUISITION_TIMEOUT_PERCENT = 75;
+
+    /** How long a call waits for others before it uses another connection, as a percentage of the call timeout. */
     private static final int SHARING_TIMEOUT_PERCENT = 5;
 
     private final AgroalDataSource coordination;
@@ -55,8 +60,6 @@ public final class ElectionConnections implements PoolStates {
         this.freshConnections =
                 searchPath.appliedTo(FreshConnections.withSettingsOf(verify)).withTimeout(timing.callTimeout());
         this.syncMeters = syncMeters;
-        // The acquisition timeout must be shorter than the call timeout. Otherwise, each call would queue behind an
-        // abandoned one, and the pool would never open a connection.
         var pool = coordination.getConfiguration().connectionPoolConfiguration();
         pool.setAcquisitionTimeout(onePercent.multipliedBy(ACQUISITION_TIMEOUT_PERCENT));
         this.retryGuard = StoreRetryPolicy.of(timing.callTimeout(), pool.maxSize(), this::validateConnections);
@@ -157,7 +160,6 @@ public final class ElectionConnections implements PoolStates {
         }
     }
 
-    /** Work without a result. */
     @FunctionalInterface
     interface Update {
         void run(Connection connection) throws SQLException;

@@ -37,7 +37,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 deadlines.nextRenewal(now),
                 deadlines.earliestNextRequest(now),
                 Renewals.GRANTED,
-                Optional.empty(),
+                /* jumpedAt= */ Optional.empty(),
                 RideThrough.initial(role.termTrust()),
                 Continuity.NONE.withWitness(role.witness())));
     }
@@ -67,8 +67,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /**
-     * Renews the lease and the term. If only one store has not granted the latest renewal, the leader renews only
-     * there. Otherwise, it would keep its record in the other store and block failover while being unable to act.
+     * Renews the lease and the term. If one store has granted the latest renewal and the other has not, the leader
+     * normally renews only in the store that has not. Renewing in both would keep its record alive in the working
+     * store, and block a failover while the leader is unable to act.
      *
      * <p>A renewal may take effect even if its response is lost. After its validity period has expired, a leader
      * therefore sends only reads to a failing store, and resumes renewing when it gets a response. Otherwise, on a
@@ -107,8 +108,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /**
-     * The lease is not renewed while a request lacks consent. That request may fail, and a renewal would then delay the
-     * successor.
+     * The lease is renewed unless the leader is waiting for PostgreSQL alone, or for the standbys' consent to a
+     * ride-through. If that consent never came, a renewal would only have delayed the successor.
      */
     private static boolean mayRenewLease(Leader role) {
         var renewals = role.renewals();
@@ -146,15 +147,15 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         var term = role.renewals().term();
         if (role.rideThrough().isVetoed() && term.isFailing()) {
             var yielding = term instanceof RenewalState.Yielding already ? already : RenewalState.yielding(timing, now);
-            // No standby can take over until the lease has expired too. That is one margin after the end of its trust,
-            // or two margins if the clock of Redis is slow.
+            // No standby can take over until the lease has expired too. Redis expires it one safety margin after
+            // leaseTrust, or two margins after it if the clock of Redis is slow.
             long leaseExpiry = role.leaseTrust().nanos() + 2 * timing.margin().toNanos();
             term = yielding.deferringToStandbys(leaseExpiry, timing);
         }
         return onRead(role, response, role.renewals().withTerm(term.afterRead(response, timing, now)), now);
     }
 
-    /** Renews immediately once both stores respond again. A duplicate response has no effect. */
+    /** Reads again until both stores respond, and then renews immediately. A duplicate response has no effect. */
     private Step onRead(Leader role, ReadResponse response, Renewals next, long now) {
         if (response == ReadResponse.FAILED
                 || next.lease().isFailing()
@@ -175,13 +176,13 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return new Leader(
                 role.bid(),
                 role.record(),
-                expired,
-                expired,
-                expired,
-                expired.later(role.notBefore()),
+                /* leaseTrust= */ expired,
+                /* termTrust= */ expired,
+                /* trustedUntil= */ expired,
+                /* renewAt= */ expired.later(role.notBefore()),
                 role.notBefore(),
                 role.renewals(),
-                Optional.of(expired),
+                /* jumpedAt= */ Optional.of(expired),
                 role.rideThrough(),
                 role.continuity());
     }
@@ -247,12 +248,10 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return retryAfterFailure(role.withRenewals(role.renewals().withTerm(term)), mustYield, now);
     }
 
-    /** If a read precedes the next renewal, the retry consists of two requests and needs a longer delay. */
-    private Leader retryAfterFailure(Leader role, boolean readsFirst, long now) {
+    /** A leader that must yield reads before it renews again. That takes two requests, so the delay is longer. */
+    private Leader retryAfterFailure(Leader role, boolean mustYield, long now) {
         var retrying = scheduleRetry(role, now);
-        return readsFirst
-                ? retrying.withRenewAt(retrying.renewAt().later(deadlines.earliestClaimRetry(now)))
-                : retrying;
+        return mustYield ? retrying.withRenewAt(retrying.renewAt().later(deadlines.earliestClaimRetry(now))) : retrying;
     }
 
     /**
@@ -265,7 +264,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return stepDownTransitions.stepDown(role, reason, now);
     }
 
-    /** Returns the time of the next renewal, which is immediately if a store has just recovered. */
+    /** Returns when to renew after a grant: as scheduled, or immediately if the store has just recovered. */
     private static Deadline nextRenewal(Leader role, RenewalState previous, long now) {
         return previous.isGranted() ? role.renewAt() : role.renewAt().earlier(new Deadline(now));
     }
@@ -275,11 +274,12 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /**
-     * Returns how long ago the term was last extended, if the expiry in PostgreSQL may not show that. After a clock
-     * jump, this instance does not know either.
+     * Returns how long ago the term was last extended. The standbys' consent can extend it without changing the expiry
+     * in PostgreSQL, so only a leader that rides through PostgreSQL outages reports this. The time is unknown, and the
+     * result is empty, if the term has not been extended since a clock jump.
      */
     private Optional<Duration> sinceExtension(Leader role, long now) {
-        boolean revoked = role.jumpedAt().equals(Optional.of(role.termTrust()));
+        boolean revoked = role.jumpedAt().equals(Optional.of(role.termTrust())); // See revokeTrust().
         return deadlines.timing().ridesThroughDatabaseOutage() && !revoked
                 ? Optional.of(Duration.ofNanos(now - deadlines.startOfTrust(role.termTrust())))
                 : Optional.empty();

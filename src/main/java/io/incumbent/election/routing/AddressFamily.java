@@ -8,7 +8,7 @@ enum AddressFamily {
     IPv4,
     IPv6;
 
-    /** Returns the first of the addresses that belongs to this family. */
+    /** Returns the first of the addresses that belongs to this family. Only an IPv6 address contains a colon. */
     Optional<String> firstAddress(List<String> addresses) {
         return addresses.stream()
                 .filter(address -> address.contains(":") == (this == IPv6))

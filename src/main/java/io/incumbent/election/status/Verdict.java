@@ -37,7 +37,7 @@ record Verdict(String subject, List<Finding> findings) {
         return all(Finding::action).findFirst();
     }
 
-    /** Returns the first runbook, but never that of a finding less urgent than the one that determines the state. */
+    /** Returns the first runbook. The search ends at the finding that determines the state, even if it has none. */
     Optional<String> runbook() {
         return findings.stream()
                 .filter(finding ->

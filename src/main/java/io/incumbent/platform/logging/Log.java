@@ -52,9 +52,9 @@ public final class Log {
     }
 
     /**
-     * Returns the log category for a class or package name, which is the name without its grouping package. For
-     * example, the category of {@code io.incumbent.webhook.intake} is {@code io.incumbent.intake}. Operators set log
-     * levels by category, so the documented categories must not change.
+     * Returns the log category for a class or package name. Unless the package is in {@link #RENAMED_PACKAGES}, that is
+     * the name without its grouping package: {@code io.incumbent.webhook.intake} becomes {@code io.incumbent.intake}.
+     * Operators set log levels by category, so the documented categories must not change.
      */
     public static String category(String name) {
         for (var renamed : RENAMED_PACKAGES.entrySet()) {

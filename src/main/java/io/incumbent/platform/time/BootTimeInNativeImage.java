@@ -23,10 +23,7 @@ final class BootTimeInNativeImage {
         return Call.read(clock);
     }
 
-    /**
-     * Holds the native call. Its methods are uninterruptible, because a virtual thread cannot otherwise use stack
-     * memory.
-     */
+    /** These methods are uninterruptible, because a virtual thread cannot otherwise use stack memory. */
     static final class Call {
 
         private static final String REASON = "uses stack-allocated memory";

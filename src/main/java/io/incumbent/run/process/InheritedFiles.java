@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds inherited file descriptors other than the three standard streams, such as those from shell process substitution
- * ({@code <(...)}). Java does not pass them on to child processes.
+ * ({@code <(...)}). Java does not pass them on to child processes, so they have to be reopened through their links in
+ * {@code /proc}, which works only for regular files and pipes.
  */
 public final class InheritedFiles {
     private static final int STDERR_FILENO = 2;
@@ -29,8 +30,8 @@ public final class InheritedFiles {
     private InheritedFiles() {}
 
     /**
-     * Returns the inherited files. The result of the first call is cached, and that call must happen before this
-     * process opens any files itself.
+     * Returns the paths of the links in {@code /proc}. The result of the first call is cached, and that call must
+     * happen before this process opens any files itself.
      */
     public static synchronized List<String> all() {
         if (filesAtStartup == null) {

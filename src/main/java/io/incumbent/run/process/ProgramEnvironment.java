@@ -8,13 +8,15 @@ import java.util.regex.Pattern;
 /**
  * Derives the environment of the program and its health checks from that of Incumbent.
  *
+ * <p>In a portable copy, the entry point ({@code portable/entry.c}) hides the variables that are meant for the program
+ * but would also affect Incumbent, such as {@code QUARKUS_*}, by adding a prefix. This class removes it again.
+ *
  * @param passSettings whether to keep Incumbent's settings, which contain passwords
- * @param portable whether {@code portable/entry.c} has separated the program's Quarkus variables from Incumbent's
+ * @param portable whether Incumbent runs from a portable copy
  */
 public record ProgramEnvironment(boolean passSettings, boolean portable) {
 
-    /** The prefix with which the entry point of a portable copy hides a variable from Incumbent. */
-    private static final String HIDDEN = "PROGRAM:";
+    private static final String HIDDEN_PREFIX = "PROGRAM:";
 
     private static final Pattern SETTING = Pattern.compile("INCUMBENT_|incumbent\\.");
     private static final Pattern QUARKUS_PASSWORD = Pattern.compile("QUARKUS_\\w*PASSWORD");
@@ -24,22 +26,23 @@ public record ProgramEnvironment(boolean passSettings, boolean portable) {
     }
 
     /**
-     * Returns a variable of this process as the program gets it, or empty if it does not.
+     * Returns a variable of this process as the program receives it, or empty if it is withheld.
      *
      * @param variable a name, optionally followed by an equal sign and the value
      */
     public Optional<String> translate(String variable) {
         if (portable && variable.startsWith("QUARKUS_")) {
-            return Optional.empty();
+            return Optional.empty(); // The program's Quarkus variables have the prefix, so this one is Incumbent's.
         }
-        var original = portable && variable.startsWith(HIDDEN) ? variable.substring(HIDDEN.length()) : variable;
+        var original =
+                portable && variable.startsWith(HIDDEN_PREFIX) ? variable.substring(HIDDEN_PREFIX.length()) : variable;
         // A hidden Quarkus password belongs to the program, so that pattern is matched before the prefix is removed.
         boolean isSetting = SETTING.matcher(original).lookingAt()
                 || QUARKUS_PASSWORD.matcher(variable).lookingAt();
         return isSetting && !passSettings ? Optional.empty() : Optional.of(original);
     }
 
-    /** Changes the environment of a {@link ProcessBuilder}, which keeps the exact bytes only of untouched variables. */
+    /** Edits the map in place, because a {@link ProcessBuilder} keeps the exact bytes only of untouched variables. */
     public void applyTo(Map<String, String> environment) {
         var restored = new HashMap<String, String>();
         for (var entries = environment.entrySet().iterator(); entries.hasNext(); ) {

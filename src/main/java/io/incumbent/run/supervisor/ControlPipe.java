@@ -39,11 +39,7 @@ final class ControlPipe {
         }
     }
 
-    /**
-     * Blocks until the next message arrives.
-     *
-     * @throws java.io.EOFException if the pipe was closed
-     */
+    /** Blocks until the next message arrives, and throws {@code EOFException} if the pipe was closed. */
     static Message read(DataInputStream in) throws IOException {
         byte type = in.readByte();
         return switch (type) {

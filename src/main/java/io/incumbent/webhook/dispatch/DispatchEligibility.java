@@ -18,11 +18,7 @@ record DispatchEligibility(Leadership leadership, Workers workers, BooleanSuppli
                 && (workers == Workers.ALL || leadership.term().isPresent());
     }
 
-    /**
-     * Returns whether a signal that was claimed under the given term may be sent now.
-     *
-     * @param term the term of the claim, or empty if all instances process signals
-     */
+    /** Returns whether a signal claimed in {@code term} may be sent now. The term is empty if all instances deliver. */
     boolean canSendInTerm(Optional<Term> term) {
         return ready.getAsBoolean() && (term.isEmpty() || leadership.term().equals(term));
     }

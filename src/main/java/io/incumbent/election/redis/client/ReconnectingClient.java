@@ -45,6 +45,7 @@ final class ReconnectingClient implements PooledClient {
         this.current = createClient();
     }
 
+    /** Refreshes the cached DNS addresses of the endpoints that have a hostname, and then connects. */
     @Override
     public Future<RedisConnection> connect() {
         if (hosts.isEmpty()) {
@@ -61,6 +62,7 @@ final class ReconnectingClient implements PooledClient {
         }
         var client = current;
         if (!client.credentials().equals(credentials.get())) {
+            // If a client with the new credentials cannot connect, fall back to the existing client.
             return connectWithNewClient().recover(_ -> connect(client));
         }
         return connect(client)
@@ -91,7 +93,7 @@ final class ReconnectingClient implements PooledClient {
         var timedAttempt = attempt.timeout(timeoutMillis, MILLISECONDS);
         attempt.onSuccess(connection -> {
             if (timedAttempt.failed()) {
-                connection.close();
+                connection.close(); // The connection arrived after the timeout, so no caller will close it.
             }
         });
         return timedAttempt;

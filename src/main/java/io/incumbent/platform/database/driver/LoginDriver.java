@@ -35,12 +35,12 @@ public final class LoginDriver extends Driver {
     static final String PREVIOUS_PASSWORD = "incumbent.previousPassword";
 
     /**
-     * Large enough to send a claim in one write. The driver's default splits it, and a process that paused between the
-     * writes would keep the locks of the first statements. This is also the most that one TLS record holds.
+     * Large enough to send a term claim in one write. The driver's default splits it, and a process that paused between
+     * the writes would keep the locks of the first statements. This is also the most that one TLS record holds.
      */
     private static final int SEND_BUFFER_BYTES = 16_384;
 
-    /** The URL parameter that keeps the configured {@code prepareThreshold} for direct connections. */
+    /** The URL parameter that saves {@code prepareThreshold} until a connection is known not to use a pooler. */
     public static final String DIRECT_THRESHOLD = "directPrepareThreshold";
 
     private static final Log LOG = Log.of(LoginDriver.class);
@@ -57,7 +57,7 @@ public final class LoginDriver extends Driver {
         private final String url;
 
         FailedLogin(String url) {
-            super(null, null, false, false);
+            super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
             this.url = url;
         }
     }
@@ -173,7 +173,7 @@ public final class LoginDriver extends Driver {
         }
     }
 
-    /** Adds the hint to the server's message, which is shown only to operators. */
+    /** If the password starts or ends with whitespace, says so in the error message, which only operators see. */
     private static SQLException withWhitespaceHint(SQLException error, Properties properties) {
         var password = properties.getProperty(PGProperty.PASSWORD.getName(), "");
         if (password.equals(password.strip())) {

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
  * A bounded queue of signals in order of arrival, for a single consumer. An entry stays in the queue while it is being
  * written, so a failed write does not change the order.
  *
- * <p>An entry is <em>retained</em> once its sender has received an error response. Only retained entries count against
- * the capacity, because the admission limit covers the others.
+ * <p>A sender initially waits for its entry to be written. If the sender receives an error response instead and the
+ * entry stays in the queue, the entry is <em>retained</em>. Only retained entries count against the capacity, because
+ * the others belong to open requests, which the intake already limits.
  */
 final class OutageBuffer<T> {
 
@@ -33,7 +34,8 @@ final class OutageBuffer<T> {
      *
      * @param key the idempotency key
      * @param digest the digest of the body. Entries with the same source, key and digest are copies of one signal. It
-     *     is empty if the key is derived from the body, because the time of arrival then matters too.
+     *     is empty if the key is derived from the body. Such entries never count as copies here, because whether they
+     *     are duplicates also depends on how far apart they arrived.
      * @param bytes an upper estimate of the heap that the entry uses
      * @param age measures the time since the webhook arrived
      * @param request the data that is needed to store the signal and respond to its sender
@@ -89,6 +91,7 @@ final class OutageBuffer<T> {
         }
     }
 
+    /** Returns a string that is equal for copies of one signal, and unique for an entry without a digest. */
     private String identityOf(Entry<T> entry) {
         return entry.digest()
                 .map(digest -> entry.source() + " " + digest + " " + entry.key())

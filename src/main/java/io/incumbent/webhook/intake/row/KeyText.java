@@ -46,12 +46,13 @@ public final class KeyText {
     }
 
     private static String fromChunks(ChunkedText text) {
-        var prefix = new StringBuilder();
+        var prefix = new StringBuilder(); // Holds the whole text, unless that is longer than MAX_LENGTH.
         var hasLoneSurrogate = new AtomicBoolean();
         text.forEachChunk(chunk -> {
             if (prefix.length() <= MAX_LENGTH) {
                 prefix.append(chunk);
             }
+            // codePoints() combines each valid pair, so any surrogate that remains is unpaired.
             if (chunk.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
                 hasLoneSurrogate.set(true);
             }

@@ -13,7 +13,7 @@ import java.io.IOException;
  */
 final class EarlyResponseHandler extends ChannelInboundHandlerAdapter {
 
-    /** Whether the latest response is complete or has an error status. */
+    /** Whether the latest response is complete, or has a status other than 2xx, for which the status suffices. */
     private boolean resultKnown;
 
     @Override

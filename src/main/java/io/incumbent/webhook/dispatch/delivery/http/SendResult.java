@@ -6,7 +6,7 @@ import java.util.Optional;
 public sealed interface SendResult {
 
     /**
-     * A response was received. It is complete unless it has an error status.
+     * A response was received. A 2xx response is complete, whereas the body of any other may have been cut off.
      *
      * @param retryAfter the raw value of the Retry-After header
      * @param location the raw value of the Location header
