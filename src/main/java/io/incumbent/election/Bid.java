@@ -26,9 +26,7 @@ public record Bid(String instance, long number, String nonce) {
         this(instance, number, "");
     }
 
-    /**
-     * Returns a wildcard that matches every bid of an instance. It is used to release everything the instance holds.
-     */
+    /** Returns a wildcard that matches every bid of an instance, for releasing everything that it holds. */
     public static Bid allOf(String instance) {
         return new Bid(instance, Long.MAX_VALUE);
     }

@@ -1,6 +1,6 @@
 package io.incumbent.election;
 
-/** Applies the history retention for a leader that exits before the periodic cleanup can run, such as that of a job. */
+/** Deletes expired history on demand, because a leader that runs a job may exit before the periodic cleanup. */
 @FunctionalInterface
 public interface HistoryCleanup {
 

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Sizes the kernel's socket buffers if they count toward a memory limit. By default, each grows to several megabytes,
  * so a few dozen stalled downloads would starve the process until it loses its term.
  *
- * <p>An eighth of the limit is divided equally among all possible buffers. Another sixteenth forms two {@link
- * BufferPool}s for the sockets that are in use. Linux allocates twice the size that is requested, and in the worst case
- * charges about twice that again for small buffers.
+ * <p>An eighth of the limit is divided equally among all possible buffers, which gives their base size. Another
+ * sixteenth forms two {@link BufferPool}s, from which an active socket gets a <em>loan</em> to enlarge a buffer. Linux
+ * allocates twice the size that is requested, and in the worst case charges about twice that again for small buffers.
  *
  * <p>TCP cannot take back a window that it has advertised. If a receive buffer shrank to the base size, Linux would
  * still accept one packet of any size, and drop the rest, which delays the sender by 200 ms. A socket therefore keeps
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SocketBuffers {
 
-    private static final int BUFFERS_PER_REQUEST = 4;
+    private static final int BUFFERS_PER_REQUEST = 4; // Two sockets, each with a send and a receive buffer.
     private static final int MIN_BYTES = 4096;
 
     /** The largest packet with segmentation offload, and on loopback. */
@@ -44,7 +44,7 @@ final class SocketBuffers {
     SocketBuffers(Limits limits) {
         long requestable = limits.containerBytes().orElse(0) / 2; // Linux doubles every size that is requested.
         long equalShare = requestable / 8 / BUFFERS_PER_REQUEST / limits.requests();
-        long poolBytes = requestable / 32;
+        long poolBytes = requestable / 16 / 2;
         this.limited = limits.containerBytes().isPresent();
         this.baseBytes = Math.clamp(equalShare, MIN_BYTES, BufferPool.MAX_BYTES);
         this.receivePool = new BufferPool(Direction.RECEIVE, baseBytes, poolBytes, /* divisor= */ 64);
@@ -56,7 +56,7 @@ final class SocketBuffers {
     /** The handshake determines the largest receive window, and it happens before a connection is accepted. */
     void configureListener(Channel listener) {
         if (limited && listener.isOpen()) {
-            int share = Math.min(receivePool.nextShare(), receiveLimit(0));
+            int share = Math.min(receivePool.nextShare(), receiveLimit(/* reservedBytes= */ 0));
             listener.config().setOption(ChannelOption.SO_RCVBUF, baseBytes + share);
         }
     }
@@ -75,7 +75,7 @@ final class SocketBuffers {
         sendPool.reclaim(now);
     }
 
-    /** Returns the largest receive loan that the reserve allows for a socket that already has a part of it. */
+    /** Returns the largest receive loan for a socket. A socket that can reserve a full packet has no limit. */
     private int receiveLimit(int reservedBytes) {
         long available = reservedBytes + freeReserveBytes / RESERVE_DIVISOR;
         return available >= MAX_PACKET_BYTES ? Integer.MAX_VALUE : (int) available;
@@ -107,12 +107,12 @@ final class SocketBuffers {
             }
         }
 
-        /** For the connection to the next hop. Most WebSockets are idle, so only the first ones get a large window. */
+        /** For the next hop. Most WebSockets are idle, so they get a loan only while most of the reserve is free. */
         void expectWebSocket(long now) {
             if (freeReserveBytes > reserveBytes / 4 * 3) {
                 expectInput(now);
             } else if (receive != null) {
-                var _ = receive.renew(0, now);
+                var _ = receive.renew(/* limit= */ 0, now); // This only sizes the buffer.
             }
         }
 

@@ -78,7 +78,7 @@ public class RequestBodies {
         }
     }
 
-    /** A body counts against the budget until it has been parsed, and nothing refers to it afterward. */
+    /** The reader has already released its reservation, so the body is reserved again until it has been parsed. */
     private <T> void parse(byte[] body, Function<byte[], T> parser, CompletableFuture<T> result) {
         if (!reader.budget().tryReserve(body.length)) {
             result.completeExceptionally(new ProblemException(Problem.overloaded()));

@@ -10,7 +10,8 @@ import io.quarkus.arc.Arc;
 /**
  * Installs the connection limits on every listening channel and accepted connection. It is a Netty extension because
  * neither Quarkus nor Vert.x reports a connection before its first request is complete. Netty loads it through
- * META-INF/services if {@link #enable} has been called. The proxy uses no bootstrap, so it is not affected.
+ * META-INF/services if {@link #enable} has been called. Netty applies it only to channels that a bootstrap creates, so
+ * it does not affect the proxy, which uses none.
  */
 public final class AcceptedConnections extends ChannelInitializerExtension {
 

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 /** Parses the {@code --url} option and builds request URLs from it. */
 public final class InstanceUrl {
 
+    private static final String FULL_URL_ADVICE = "Use a full URL, such as http://localhost:8080.";
     private static final String CREDENTIALS_ADVICE =
             "Remove the username and password. To authenticate, use --token-file.";
 
@@ -27,11 +28,12 @@ public final class InstanceUrl {
         }
         // Reject a mistyped scheme, as in http:/host, http//host or http:host, and a port without a host.
         if (!hasScheme && text.matches("(?i)https?(:/|:?//|:[a-z]).*|\\d+")) {
-            throw new IllegalArgumentException("Use a full URL, such as http://localhost:8080.");
+            throw new IllegalArgumentException(FULL_URL_ADVICE);
         }
         var url = withoutUserInfo(hasScheme ? text : defaultScheme + "://" + text);
+        // URI does not recognize a host name that contains an underscore, but ServerAddress does.
         if (url.getHost() == null && ServerAddress.of(url).isEmpty()) {
-            throw new IllegalArgumentException("Use a full URL, such as http://localhost:8080.");
+            throw new IllegalArgumentException(FULL_URL_ADVICE);
         }
         if (url.getRawQuery() != null || url.getRawFragment() != null) {
             throw new IllegalArgumentException("Remove the query or fragment.");
@@ -44,7 +46,7 @@ public final class InstanceUrl {
         try {
             var userInfo = new URI(text).getRawUserInfo();
             var url = userInfo == null ? text : text.replaceFirst(Pattern.quote(userInfo + "@"), "");
-            if (LogText.hasCredentials(url)) {
+            if (LogText.hasCredentials(url)) { // URI did not recognize them as user information.
                 throw new IllegalArgumentException(CREDENTIALS_ADVICE);
             }
             return new URI(url);

@@ -17,7 +17,7 @@ import java.util.logging.Filter;
 @Singleton
 public class PostgresLeadershipQueries implements LeadershipQueries {
 
-    /** How many terms are searched for a run. Each invocation that is elected and skips the job uses up one term. */
+    /** How many terms are searched for a job run. An invocation that skips the job leaves a term without a run. */
     private static final int SEARCHED_TERMS = 10_000;
 
     private static final SqlStatement SELECT_RUNS = SqlStatement.load("election/history.sql", "select_runs");
@@ -37,7 +37,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
         return runner.query(query, PostgresLeadershipQueries::readEntry);
     }
 
-    /** The group and the term are either values or columns of {@code EachGroup}. */
+    /** The group and the term are values, or {@code EachGroup.Column}s to query many groups at once. */
     static SqlStatement historyStatement(Object group, Filter filter, Object afterTerm, int limit) {
         return SELECT_HISTORY
                 .with("group_name", group)
@@ -89,7 +89,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
         try {
             return WorkSnapshot.combine(runner.query(WorkSnapshot.statement(runner.group()), WorkSnapshot::readRow));
         } catch (DatabaseUnavailableException e) {
-            if (e.isMissingTable()) {
+            if (e.isMissingTable()) { // The schema has not been migrated yet.
                 return WorkSnapshot.NONE;
             }
             throw e;
@@ -102,7 +102,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
             return JobRecord.read(runner, Optional.of(runner.group())).values().stream()
                     .findFirst();
         } catch (DatabaseUnavailableException e) {
-            // A role that could run "incumbent status" before migration 16 must still be able to.
+            // Migration 16 added the jobs table. "incumbent status" must still work for a role with older grants.
             if (e.isMissingPrivilege()) {
                 return Optional.empty();
             }

@@ -69,10 +69,7 @@ public final class ElectionDriver {
         return joined.isDone() && Deadline.isDue(currentRole.get().wakeAt(), now);
     }
 
-    /**
-     * Returns how long the loop may wait for an event before the next deadline. The result is capped at one second so
-     * that a stuck loop can be detected.
-     */
+    /** Returns the time until the next deadline, but at most one second, so that a stuck loop can be detected. */
     public Duration maxWait(long now) {
         if (!joined.isDone()) {
             return STARTUP_POLL_INTERVAL;
@@ -101,6 +98,7 @@ public final class ElectionDriver {
     }
 
     private void step(Event event, long now) {
+        // Until this instance has joined, every event except a stop request only triggers another attempt to join.
         if (!joined.isDone() && !(event instanceof Event.StopRequested)) {
             tryJoin(now);
             return;
@@ -116,10 +114,7 @@ public final class ElectionDriver {
         }
     }
 
-    /**
-     * Registers this instance and then joins the election. Registration comes first because it may change the instance
-     * ID.
-     */
+    /** Registers this instance before it joins the election, because registration may change the instance ID. */
     private void tryJoin(long now) {
         if (!(currentRole.get() instanceof Role.Stopped) && registrar.ensureRegistered(now)) {
             currentRole.publish(election.start(registrar.instance(), now));

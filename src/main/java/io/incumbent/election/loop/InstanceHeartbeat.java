@@ -34,7 +34,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
     private volatile Deadline lastAttemptAt;
     private volatile long attemptedVersion = -1;
     private volatile long writtenVersion = -1;
-    private volatile boolean failed;
+    private volatile boolean lastWriteFailed;
     private Optional<Deadline> delayedUntil = Optional.empty();
 
     public InstanceHeartbeat(
@@ -54,7 +54,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
     private Duration nextDelay(long version) {
         if (writtenVersion == version) {
             // Retry a failed write early, because the status reports PostgreSQL as unreachable until one succeeds.
-            return failed ? Durations.min(timing.renewInterval(), interval) : interval;
+            return lastWriteFailed ? Durations.min(timing.renewInterval(), interval) : interval;
         }
         // A change has not been stored. Retry it once per renew interval, unless this is its first attempt.
         return attemptedVersion == version ? timing.renewInterval() : MIN_INTERVAL;
@@ -71,7 +71,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
         lastAttemptAt = new Deadline(now);
         attemptedVersion = version;
         stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, written -> {
-            failed = !written;
+            lastWriteFailed = !written;
             if (written) {
                 writtenVersion = version;
             }

@@ -31,7 +31,10 @@ public final class Releases implements TransitionListener {
      */
     private static final Duration RETRY_DELAY = Duration.ofMillis(600);
 
-    /** During an outage, every bid ends in a failed release. The first bids are the most likely to hold anything. */
+    /**
+     * How many releases are kept for retries. Any further release is attempted only once. During an outage, every bid
+     * ends in a failed release, and the earliest bids are the most likely to hold a lease or term.
+     */
     private static final int MAX_UNCONFIRMED = 4;
 
     private record Release(CallKind kind, Callable<?> call, Deadline giveUpAt) {}
@@ -95,7 +98,7 @@ public final class Releases implements TransitionListener {
         }
     }
 
-    /** An election needs both stores, so nothing is gained by retrying a later release while the oldest fails. */
+    /** Returns only the oldest release. An election needs both stores, so it is blocked while that one fails. */
     private synchronized Optional<Release> takeDue(long now) {
         if (!Deadline.isDue(retryAt, now)) {
             return Optional.empty();
@@ -110,7 +113,7 @@ public final class Releases implements TransitionListener {
         if (confirmed) {
             unconfirmed.remove(release);
         }
-        if (isRetry || !confirmed) {
+        if (isRetry || !confirmed) { // Even after a confirmed retry, the next oldest release needs its retry.
             retryAt = Optional.of(Deadline.after(RETRY_DELAY, ticker.nanos()));
         }
         finishIfNoneLeft();

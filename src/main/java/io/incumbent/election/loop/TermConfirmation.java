@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the term on a new connection when an external system reports that it has seen a newer term. If PostgreSQL
@@ -26,7 +27,7 @@ public final class TermConfirmation {
     private final Ticker ticker;
     private final ElectionStores stores;
     private final Consumer<Event> inbox;
-    private Optional<Query> lastQuery = Optional.empty();
+    private @Nullable Query lastQuery;
 
     private record Query(LeaderRecord expected, Deadline reusableUntil, CompletableFuture<Boolean> confirmed) {
 
@@ -46,20 +47,19 @@ public final class TermConfirmation {
      *
      * @param expected the record under which this instance is acting as the leader
      * @return a stage that completes with true if PostgreSQL confirms the record, and with false if it reports another
-     *     one or does not respond
+     *     one, does not respond, or cannot be queried yet because the latest query was for another record
      */
     public CompletionStage<Boolean> confirm(LeaderRecord expected) {
         Query query;
         synchronized (this) {
             long now = ticker.nanos();
-            var reusable = lastQuery.filter(previous -> previous.isReusable(now));
-            if (reusable.isPresent()) {
-                return reusable.get().expected().equals(expected)
-                        ? reusable.get().confirmed()
+            if (lastQuery != null && lastQuery.isReusable(now)) {
+                return lastQuery.expected().equals(expected)
+                        ? lastQuery.confirmed()
                         : CompletableFuture.completedStage(false);
             }
             query = new Query(expected, Deadline.after(MIN_INTERVAL, now), new CompletableFuture<>());
-            lastQuery = Optional.of(query);
+            lastQuery = query;
         }
         stores.submit(CallKind.READ_BACK, stores.terms()::readBack, response -> query.confirmed()
                 .complete(checkResponse(expected, response)));

@@ -55,10 +55,10 @@ record LeadershipTable(
     /** How long to wait before retrying a claim that was rejected because of maintenance mode. */
     private static final Duration PAUSED_RETRY_DELAY = Duration.ofSeconds(1);
 
-    /**
-     * Returns a unique value for the {@code stamp} column. Older versions of Incumbent watch that column for changes to
-     * detect that the leader is alive.
-     */
+    private static final TermResponse.Rejected REJECTED_WITHOUT_HOLDER =
+            new TermResponse.Rejected(Optional.empty(), Duration.ZERO);
+
+    /** Returns a unique value. Older versions of Incumbent detect that the leader is alive by changes to the stamp. */
     private String newStamp() {
         return HexFormat.of().toHexDigits(random.nextLong());
     }
@@ -117,7 +117,8 @@ record LeadershipTable(
         if (successor != null && !successor.equals(identity.instance())) {
             return new TermResponse.Reserved(Duration.ofMillis(result.getLong("reserved_millis")));
         }
-        // Maintenance mode blocks only a failover, so it does not apply to the instance that led before a promotion.
+        // Maintenance mode blocks only a failover, which is the takeover of a term that was not released. An instance
+        // that reclaims its own row after a promotion is not failing over.
         boolean isFailoverPaused =
                 successor == null && result.getBoolean("paused") && !row.get().released();
         boolean ledBeforePromotion =
@@ -127,7 +128,7 @@ record LeadershipTable(
         }
         return isInherited(result)
                 ? toInherited(result, Duration.ofMillis(result.getLong("wait_millis")))
-                : toGrantOrRejection(row);
+                : REJECTED_WITHOUT_HOLDER;
     }
 
     /** Returns whether the row was written before a promotion of PostgreSQL that the caller has not confirmed. */
@@ -156,6 +157,7 @@ record LeadershipTable(
         return !(response instanceof TermResponse.Cordoned);
     }
 
+    /** Changes no row, but fails like a claim if a privilege is missing or the server is read-only. */
     int testClaim(Connection connection) throws SQLException {
         return TEST_CLAIM.execute(connection);
     }
@@ -180,7 +182,7 @@ record LeadershipTable(
                 .with("ttl_ms", timing.ttl())
                 .with("stamp", newStamp())
                 .queryFirst(connection, toRenewal)
-                .orElseGet(() -> toGrantOrRejection(Optional.empty()));
+                .orElse(REJECTED_WITHOUT_HOLDER);
     }
 
     void release(Connection connection, Bid bid, EndReason reason, Optional<String> successor) throws SQLException {
@@ -201,7 +203,7 @@ record LeadershipTable(
                 .queryOne(connection, row -> ReadResponse.valueOf(row.getString("state")));
     }
 
-    /** Returns the statements that follow every bid. They also confirm this standby to a leader that steps down. */
+    /** Also records that this standby is available if the leader is about to step down. */
     private SqlStatement capExpiryAndRead(String group) {
         return CAP_EXPIRY
                 .with("group_name", group)
@@ -219,7 +221,7 @@ record LeadershipTable(
     }
 
     private static VerifyResponse toVerification(ResultSet result) throws SQLException {
-        boolean isPrimary = result.getBoolean("granted");
+        boolean isPrimary = result.getBoolean("granted"); // The column has the name that LeadershipRow reads.
         if (!isPrimary) {
             return new VerifyResponse.Failed();
         }
@@ -237,10 +239,9 @@ record LeadershipTable(
         if (row.isPresent() && row.get().granted()) {
             return new TermResponse.Granted(row.get().record());
         }
-        var held = row.filter(LeadershipRow::isHeld);
-        return new TermResponse.Rejected(
-                held.map(LeadershipRow::record),
-                held.map(LeadershipRow::remaining).orElse(Duration.ZERO));
+        return row.filter(LeadershipRow::isHeld)
+                .map(held -> new TermResponse.Rejected(Optional.of(held.record()), held.remaining()))
+                .orElse(REJECTED_WITHOUT_HOLDER);
     }
 
     /**

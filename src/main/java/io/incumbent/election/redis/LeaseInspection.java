@@ -1,7 +1,9 @@
 package io.incumbent.election.redis;
 
 import io.incumbent.election.protocol.LeaseHolder;
+import io.smallrye.mutiny.Uni;
 import io.vertx.mutiny.redis.client.RedisAPI;
+import io.vertx.mutiny.redis.client.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,8 +12,8 @@ import java.util.Optional;
 public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) {
 
     /**
-     * Tests each command against the ACL without running it, and returns the denied and the unknown commands. Redis 7.0
-     * added the function that does this, which raises an error for a command that was renamed.
+     * Returns the denied and the unknown commands, without running any. {@code acl_check_cmd} raises an error for a
+     * renamed command. It does not exist before Redis 7.0, in which case the script returns an empty list.
      */
     private static final String LIST_UNAVAILABLE_COMMANDS = """
             local lease, term, reserved, channel = KEYS[1], KEYS[2], KEYS[3], ARGV[1]
@@ -41,18 +43,16 @@ public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) 
 
     /** Returns the Redis type of the lease key. In a cluster, this also selects the node for later commands. */
     public String keyType() {
-        return redis.type(keys.lease()).await().atMost(timeout).toString();
+        return await(redis.type(keys.lease())).toString();
     }
 
     public String serverInfo() {
-        return redis.info(List.of()).await().atMost(timeout).toString();
+        return await(redis.info(List.of())).toString();
     }
 
-    /** Returns {@code INFO replication} as the lease scripts receive it, or an empty string if they do not. */
+    /** Returns {@code INFO replication} as a script receives it, or an empty string if scripts cannot run it. */
     public String replicationInfo() {
-        return redis.eval(List.of(LeaseScripts.READ_REPLICATION, "1", keys.lease()))
-                .await()
-                .atMost(timeout)
+        return await(redis.eval(List.of(LeaseScripts.READ_REPLICATION, "1", keys.lease())))
                 .toString();
     }
 
@@ -60,7 +60,7 @@ public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) 
     public Optional<UnavailableCommands> unavailableCommands() {
         var arguments =
                 List.of(LIST_UNAVAILABLE_COMMANDS, "3", keys.lease(), keys.term(), keys.reserved(), keys.channel());
-        var lists = redis.eval(arguments).await().atMost(timeout).getDelegate().stream()
+        var lists = await(redis.eval(arguments)).getDelegate().stream()
                 .map(list -> list.stream().map(String::valueOf).toList())
                 .toList();
         return lists.isEmpty()
@@ -68,9 +68,9 @@ public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) 
                 : Optional.of(new UnavailableCommands(/* denied= */ lists.get(0), /* unknown= */ lists.get(1)));
     }
 
-    /** Fails if the server rejects writes. The command changes only an existing key, and this key never exists. */
+    /** Fails if the server rejects writes. Nothing is written, because XX requires the key to exist. */
     public void requireWritable() {
-        var _ = redis.set(List.of(keys.lease() + ":absent", "", "XX")).await().atMost(timeout);
+        var _ = await(redis.set(List.of(keys.lease() + ":absent", "", "XX")));
     }
 
     /** Returns the lease holder as seen by an instance of the given database, or empty if there is no lease. */
@@ -78,9 +78,14 @@ public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) 
         return switch (keyType()) {
             case "none" -> Optional.empty();
             case "string" ->
-                Optional.ofNullable(redis.get(keys.lease()).await().atMost(timeout))
+                Optional.ofNullable(await(redis.get(keys.lease())))
                         .flatMap(value -> new LeaseValue(value.toString()).holder(databaseId));
+            // Another program wrote a key that GET cannot read, so its type is reported as the holder's name.
             case String type -> new LeaseValue("(" + type + ")").holder(databaseId);
         };
+    }
+
+    private Response await(Uni<Response> response) {
+        return response.await().atMost(timeout);
     }
 }

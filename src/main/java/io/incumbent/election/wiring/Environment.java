@@ -32,10 +32,10 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything outside the election that it depends on. Production, the tests and the simulation differ only in this.
+ * The external dependencies of the election. Production, the tests and the simulation differ only in these.
  *
  * @param inbox queues an event for {@link ElectionDriver#handle}
- * @param advertisement is created in advance, because the term store writes it to this instance's row
+ * @param advertisement is created by the caller, because the term store needs it to write this instance's row
  * @param observer is called after all other listeners, so that a test can wait for a transition
  */
 public record Environment(
@@ -52,8 +52,6 @@ public record Environment(
     public record Clocks(Ticker ticker, InstantSource wallClock) {}
 
     /**
-     * The stores.
-     *
      * @param consents empty if the lease is in PostgreSQL
      * @param termBefore reads the history entry of the latest term before the given one
      * @param lockBlocker describes a transaction that blocks this instance and cannot be ended

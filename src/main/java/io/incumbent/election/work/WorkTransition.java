@@ -8,6 +8,7 @@ import io.incumbent.election.WorkState;
 import io.incumbent.election.work.WorkMachine.FailedRun;
 import io.incumbent.election.work.WorkMachine.FailedTerm;
 import io.incumbent.election.work.WorkMachine.Progress;
+import io.incumbent.election.work.WorkRun.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -53,12 +54,12 @@ final class WorkTransition {
             }
             case WorkEvent.Checked(long number, boolean passed) -> onChecked(number, passed);
             case WorkEvent.NotReady(long number) -> {
-                if (before.acceptsCheck(number)) {
+                if (before.acceptsCheck(number)) { // The program is healthy, but has not passed its readiness probe.
                     onPassedCheck(WorkRun.Stage.NOT_READY);
                 }
             }
             case WorkEvent.HandoverRequested _ -> {
-                if (run.verdict() == WorkRun.Verdict.ENDING) {
+                if (run.verdict() == Verdict.ENDING) {
                     failedTerm = Optional.of(new FailedTerm(run.term(), EndReason.FAILED, run.number()));
                 }
             }
@@ -96,7 +97,7 @@ final class WorkTransition {
         if (isStartingOrRunning(state) && !continuesRun) {
             beginRun(term, state);
         } else if (stoppedWhileStarting && canFail()) {
-            run = run.with(state).with(WorkRun.Verdict.RECYCLED_WHILE_STARTING);
+            run = run.with(state).with(Verdict.RECYCLED_WHILE_STARTING);
         } else {
             run = run.with(state);
         }
@@ -116,10 +117,13 @@ final class WorkTransition {
     }
 
     private void onHandoverRejected(FailedTerm rejected) {
-        if (rejected.run() == run.number() && run.isUnhealthy()) {
-            run = run.with(WorkRun.Verdict.UNHEALTHY_WITHOUT_STANDBY);
-        } else if (rejected.run() == run.number() && run.verdict() == WorkRun.Verdict.ENDING) {
-            run = run.with(WorkRun.Verdict.ENDED_WITHOUT_STANDBY);
+        if (rejected.run() != run.number()) {
+            return;
+        }
+        if (run.isUnhealthy()) {
+            run = run.with(Verdict.UNHEALTHY_WITHOUT_STANDBY);
+        } else if (run.verdict() == Verdict.ENDING) {
+            run = run.with(Verdict.ENDED_WITHOUT_STANDBY);
         }
     }
 
@@ -144,11 +148,11 @@ final class WorkTransition {
     }
 
     private void onPassedCheck(WorkRun.Stage reached) {
-        if (run.isUnhealthy()) {
+        if (run.isUnhealthy()) { // Each run fails at most once, so work that recovers begins a new run.
             beginRun(run.term(), run.reported());
         }
         boolean becomesReady = run.awaitsReadiness() && reached == WorkRun.Stage.READY;
-        if (becomesReady && run.verdict() == WorkRun.Verdict.NONE) {
+        if (becomesReady && run.verdict() == Verdict.NONE) {
             failedTerm = Optional.empty();
         }
         failedChecks = 0;
@@ -162,13 +166,13 @@ final class WorkTransition {
         }
     }
 
-    /** A process manager that stops this instance may signal the work directly, which is not a failure. */
+    /** A run fails at most once, and never during a shutdown, when a process manager may signal the work directly. */
     private boolean canFail() {
-        return run.verdict() == WorkRun.Verdict.NONE && !context.shuttingDown();
+        return run.verdict() == Verdict.NONE && !context.shuttingDown();
     }
 
     private void onUnhealthy(WorkFailure.Cause cause) {
-        record(new WorkFailure(run.term(), cause), WorkRun.Verdict.UNHEALTHY);
+        recordFailure(new WorkFailure(run.term(), cause), Verdict.UNHEALTHY);
         failedTerm = Optional.of(new FailedTerm(run.term(), EndReason.UNHEALTHY, run.number()));
     }
 
@@ -177,35 +181,37 @@ final class WorkTransition {
             return;
         }
         if (failure.cause() == WorkFailure.Cause.EXITED_EARLY) {
-            // The caller reports this cause without knowing whether the exit was in fact early.
+            // The caller reports this cause for an exit with code 0, without knowing whether it was in fact early.
             if (run.awaitsReadiness() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
-                record(failure, WorkRun.Verdict.ENDING);
+                recordFailure(failure, Verdict.ENDING);
             }
             return;
         }
-        record(failure, WorkRun.Verdict.ENDING); // This updates the counts that the next line reads.
+        recordFailure(failure, Verdict.ENDING);
+        // Work that restarts gets further attempts in this term, unless it keeps failing, counting this failure.
         if (restarts && (failedInEarlierTerm || failuresInTerm.hasReachedLimit())) {
             failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, run.number()));
         }
     }
 
-    private void record(WorkFailure failure, WorkRun.Verdict verdict) {
+    private void recordFailure(WorkFailure failure, Verdict verdict) {
         boolean quick = run.age().compareTo(WorkFailure.STABLE_RUN_TIME) < 0;
         var failed = new FailedRun(++failureCount, failure, quick, run.readyFor());
         newFailure = Optional.of(failed);
         run = run.with(verdict);
         if (failed.countsAgainstInstance()) {
-            count(failed);
+            countAgainstInstance(failed);
         }
     }
 
-    private void count(FailedRun failed) {
+    private void countAgainstInstance(FailedRun failed) {
         var latestTerm = latestFailure.map(it -> it.failure().term()).orElse(Term.NONE);
+        // The count starts over in a new term, and when no earlier failure counts against this instance any longer.
         if (!context.hasRecentFailures() || !failed.failure().term().equals(latestTerm)) {
             failuresInTerm = RecentFailures.NONE;
             failedInEarlierTerm = context.hasRecentFailures();
         }
-        failuresInTerm = failuresInTerm.plus(Duration.ZERO, failed.quick());
+        failuresInTerm = failuresInTerm.plus(/* age= */ Duration.ZERO, failed.quick());
         latestFailure = Optional.of(failed);
     }
 }

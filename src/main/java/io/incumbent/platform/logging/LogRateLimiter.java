@@ -16,8 +16,8 @@ public final class LogRateLimiter {
     private final LongSupplier clock;
     private final Map<String, Window> windows = new ConcurrentHashMap<>();
 
-    /** The current interval for one kind of message. The first count is carried over from the previous interval. */
-    private record Window(long startedAt, int previouslySuppressed, int suppressed) {}
+    /** The current interval for one kind of message. It begins with the only message that is logged in it. */
+    private record Window(long startedAt, int suppressedInPrevious, int suppressed) {}
 
     /** @param clock a monotonic clock, in nanoseconds */
     public LogRateLimiter(Duration interval, LongSupplier clock) {
@@ -41,10 +41,10 @@ public final class LogRateLimiter {
                 return new Window(now, 0, 0);
             }
             return now - current.startedAt() >= intervalNanos
-                    ? new Window(now, /* previouslySuppressed= */ current.suppressed(), 0)
-                    : new Window(current.startedAt(), current.previouslySuppressed(), current.suppressed() + 1);
+                    ? new Window(now, /* suppressedInPrevious= */ current.suppressed(), 0)
+                    : new Window(current.startedAt(), current.suppressedInPrevious(), current.suppressed() + 1);
         });
         boolean isFirstInWindow = window.suppressed() == 0;
-        return isFirstInWindow ? OptionalInt.of(window.previouslySuppressed()) : OptionalInt.empty();
+        return isFirstInWindow ? OptionalInt.of(window.suppressedInPrevious()) : OptionalInt.empty();
     }
 }

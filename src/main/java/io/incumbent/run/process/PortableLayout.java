@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files of a portable copy of the native binary. {@code portable/entry.c} has the same names.
+ * The files of a portable copy of the native binary, which brings its own dynamic loader and libraries. The names must
+ * match those in {@code portable/entry.c}.
  *
  * @param libraries the directory with everything but the entry point
  */
@@ -35,7 +36,7 @@ public record PortableLayout(Path libraries) {
         return layout.loaderArguments().equals(words.subList(1, 4)) ? Optional.of(layout) : Optional.empty();
     }
 
-    /** Returns the native binary or the JVM's launcher. In a copy, the kernel knows only the loader. */
+    /** Returns the native binary or the JVM's launcher. In a copy, /proc/self/exe would name the loader. */
     public static Path runningBinary() throws IOException {
         var copy = current();
         return copy.isPresent() ? copy.get().binary() : Files.readSymbolicLink(Path.of("/proc/self/exe"));

@@ -69,12 +69,13 @@ final class SupervisorPipes {
         return ProcessHandle.current().pid() + ":" + control.readEnd() + ":" + result.writeEnd();
     }
 
-    /** Opens the pipes in the supervisor. Returns empty if Incumbent has exited, because its PID may be reused. */
+    /** Opens the pipes in the supervisor. Returns empty if Incumbent has exited. */
     static Optional<Connection> connect(String address) throws IOException {
         var fields = address.split(":", -1);
         long incumbent = Long.parseLong(fields[0]);
         var controlPath = "/proc/" + incumbent + "/fd/" + fields[1];
         var resultPath = "/proc/" + incumbent + "/fd/" + fields[2];
+        // If Incumbent exits, another process may reuse its PID, so check both before and after opening the pipes.
         if (!isParent(incumbent)) {
             return Optional.empty();
         }
@@ -83,7 +84,8 @@ final class SupervisorPipes {
             var connection = new Connection(new FileInputStream(controlPath), new RandomAccessFile(resultPath, "rw"));
             return isParent(incumbent) ? Optional.of(connection) : Optional.empty();
         } catch (IOException e) {
-            // An exiting process loses its executable and its descriptors before its children are reparented.
+            // An exiting process is still the parent after it has lost its executable and its descriptors. The error
+            // is therefore real only if Incumbent still has its executable.
             if (Descriptors.exists("/proc/" + incumbent + "/exe")) {
                 throw e;
             }
@@ -106,7 +108,7 @@ final class SupervisorPipes {
 
     /** Returns the exit code that the supervisor has reported, if any. The supervisor must have exited. */
     synchronized OptionalInt jobExitCode() {
-        close();
+        close(); // This reads the result.
         return jobExitCode;
     }
 

@@ -35,17 +35,18 @@ public final class RedisAddressConverter implements Converter<String> {
                     "a query parameter that contains a URL-encoded & would be truncated. If it is a"
                             + " password, set quarkus.redis.password instead");
         }
-        if (UNENCODED_PASSWORD.matcher(value.strip()).matches()) {
+        var url = value.strip();
+        if (UNENCODED_PASSWORD.matcher(url).matches()) {
             throw new IllegalArgumentException("the URL is malformed. " + ENCODING_ADVICE);
         }
-        if (UNDERSCORE_IN_HOST.matcher(value.strip()).matches()) {
+        if (UNDERSCORE_IN_HOST.matcher(url).matches()) {
             throw new IllegalArgumentException("the Redis client does not support underscores in host names. Use"
                     + " another name for the server, such as a network alias in Docker Compose, or its IP address");
         }
-        if (!isRedisUrl(value.strip())) {
+        if (!isRedisUrl(url)) {
             throw new IllegalArgumentException("expected a Redis URL such as redis://host:6379. " + ENCODING_ADVICE);
         }
-        return value.strip();
+        return url;
     }
 
     private static boolean isRedisUrl(String text) {

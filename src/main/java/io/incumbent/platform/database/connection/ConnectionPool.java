@@ -137,7 +137,7 @@ public class ConnectionPool {
             throw e;
         } finally {
             release(connection, broken, System.nanoTime() - startNanos);
-            if (broken || roleMayBeDropped) {
+            if (broken || roleMayBeDropped) { // Either problem may affect the other connections too.
                 validateIdleConnections();
             }
         }
@@ -174,9 +174,9 @@ public class ConnectionPool {
         long startNanos = System.nanoTime();
         acquirePermit(maxWait, startNanos);
         long now = System.nanoTime();
-        boolean hasIdleConnection = now - lastReleaseNanos < RECENT_USE_WINDOW.toNanos()
+        boolean hasRecentConnection = now - lastReleaseNanos < RECENT_USE_WINDOW.toNanos()
                 && pool.getMetrics().availableCount() > 0;
-        return opener.connect(maxWait.minusNanos(now - startNanos), hasIdleConnection);
+        return opener.connect(maxWait.minusNanos(now - startNanos), hasRecentConnection);
     }
 
     private void acquirePermit(Duration maxWait, long startNanos) throws SQLException {
@@ -200,10 +200,10 @@ public class ConnectionPool {
     /** Returns a connection to the pool. Errors are only logged, so that they do not change the caller's result. */
     private void release(Connection connection, boolean broken, long elapsedNanos) {
         try (connection) {
-            if (broken || !reset(connection, elapsedNanos)) {
-                PoolSession.close(connection);
-            } else {
+            if (!broken && reset(connection, elapsedNanos)) {
                 lastReleaseNanos = System.nanoTime();
+            } else {
+                PoolSession.close(connection);
             }
         } catch (SQLException e) {
             LOG.debug("failed to return a connection to the pool", e);
@@ -214,7 +214,7 @@ public class ConnectionPool {
 
     /**
      * Prepares a connection for reuse and returns whether that succeeded. A round trip is needed only to roll back an
-     * open transaction or to discard cached query plans. Behind a pooler, no plans are cached.
+     * open transaction or to discard cached query plans. Behind a pooler such as PgBouncer, no plans are cached.
      */
     private boolean reset(Connection connection, long elapsedNanos) {
         try {

@@ -22,8 +22,9 @@ public final class DatabaseErrorMessage implements FailureMessage {
 
     private static final String INVALID_URL = "(invalid)";
 
-    private final DatabaseConfig config;
+    private record Setting(String key, String value) {}
 
+    private final DatabaseConfig config;
     private final List<DataSourceUrl> urlsInService;
     private final DataSourceUrl setupUrl;
 
@@ -52,14 +53,14 @@ public final class DatabaseErrorMessage implements FailureMessage {
     /** Returns a message that never contains a password. */
     @Override
     public Diagnosis explain(Throwable error) {
-        var sqlError = PostgresFailure.innermostSqlError(error);
         var kind = PostgresFailure.of(error);
         var advice = LoginError.find(error)
                 .map(login -> login.advice() + ".")
                 .or(() -> PostgresSslFactory.NAMES.advice(error))
                 .orElse(kind.advice + ".");
-        var message = explain(kind, advice, describeCause(error), urlsOf(error));
-        return sqlError.map(SQLException::getSQLState)
+        var message = explain(kind, advice, describeCause(error), suspectedUrls(error));
+        return PostgresFailure.innermostSqlError(error)
+                .map(SQLException::getSQLState)
                 .map(state -> message.with("state", state).withPublicDetails(" (state=" + state + ")"))
                 .orElse(message);
     }
@@ -79,10 +80,7 @@ public final class DatabaseErrorMessage implements FailureMessage {
                 .withPublicDetails("");
     }
 
-    /**
-     * Returns whether the error may resolve without intervention; see {@link SqlStates#isTransient}. This includes an
-     * unknown host, because its DNS record may appear later.
-     */
+    /** Returns whether the error may resolve without intervention. An unknown host may get its DNS record later. */
     public boolean isTransient(Throwable error) {
         var kind = PostgresFailure.of(error);
         return kind == PostgresFailure.HOST_UNKNOWN
@@ -92,10 +90,8 @@ public final class DatabaseErrorMessage implements FailureMessage {
                         .isPresent();
     }
 
-    private record Setting(String key, String value) {}
-
-    /** Returns the URL of a failed login. Other errors, such as timeouts, do not show which URL was used. */
-    private List<DataSourceUrl> urlsOf(Throwable error) {
+    /** Returns the URL of a failed login. Other errors do not show their URL, so all URLs in service are returned. */
+    private List<DataSourceUrl> suspectedUrls(Throwable error) {
         var failedUrl = LoginDriver.failedUrl(error).orElse(null);
         return Stream.concat(urlsInService.stream(), Stream.of(setupUrl))
                 .filter(url -> url.value().equals(failedUrl))
@@ -131,7 +127,7 @@ public final class DatabaseErrorMessage implements FailureMessage {
     }
 
     private static Setting urlSetting(List<DataSourceUrl> urls) {
-        // In the JDBC form, the credentials are parameters, so they are removed whichever characters they contain.
+        // A JDBC URL has its credentials in parameters, so removing those is safe whichever characters they contain.
         return new Setting(
                 urls.stream().map(DataSourceUrl::key).collect(joining(",")),
                 urls.stream()
@@ -151,18 +147,15 @@ public final class DatabaseErrorMessage implements FailureMessage {
 
     /** Describes the innermost SQL error, or the root cause if there is none. Wrapper exceptions are ignored. */
     private static String describeCause(Throwable error) {
-        var sqlError = PostgresFailure.innermostSqlError(error);
-        var innermost = sqlError.map(DatabaseErrorMessage::unwrapUnexpectedError)
+        var innermost = PostgresFailure.innermostSqlError(error)
+                .map(DatabaseErrorMessage::unwrapUnexpectedError)
                 .orElseGet(() -> Causes.of(error).reduce(error, (outer, inner) -> inner));
         var message =
                 requireNonNullElse(innermost.getMessage(), innermost.getClass().getSimpleName());
         return LogText.detail(message.lines().findFirst().orElse("")).replace('"', '\'');
     }
 
-    /**
-     * Returns the cause of an "unexpected error" from the driver, whose own message is only "Something unusual has
-     * occurred". Other errors are returned unchanged.
-     */
+    /** Returns the cause of the driver's "unexpected error", which says only "Something unusual has occurred". */
     private static Throwable unwrapUnexpectedError(SQLException error) {
         return SqlStates.UNEXPECTED_DRIVER_ERROR.equals(error.getSQLState())
                 ? requireNonNullElse(error.getCause(), error)

@@ -87,10 +87,7 @@ public enum PostgresFailure implements FailureKind {
         return summary + ". " + advice + ".";
     }
 
-    /**
-     * Classifies an error by examining its cause chain. If the chain contains several SQL errors, the innermost one is
-     * used, because the outer ones are only wrappers.
-     */
+    /** Classifies an error by its cause chain. Only the innermost SQL error counts, because the others wrap it. */
     public static PostgresFailure of(Throwable error) {
         var sqlError = innermostSqlError(error);
         var state = sqlError.map(SqlStates::state).orElse("");
@@ -103,7 +100,7 @@ public enum PostgresFailure implements FailureKind {
         if (loginError.isPresent()) {
             return loginError.get().kind();
         }
-        // The driver reports a standby and a read-only primary with the same message.
+        // The driver found no writable host. It reports a standby and a read-only primary with the same message.
         if (message.contains("targetServerType")) {
             return READ_ONLY;
         }
@@ -111,7 +108,7 @@ public enum PostgresFailure implements FailureKind {
             return TIMEOUT;
         }
         if (Causes.isTlsFailure(error) || Causes.anyMatch(error, UnknownHostException.class::isInstance)) {
-            return valueOf(Causes.classifyNetworkError(error));
+            return valueOf(Causes.classifyNetworkError(error)); // The result is the name of a constant in this enum.
         }
         return sqlError.isPresent() ? ofState(state, message) : OTHER;
     }
@@ -120,11 +117,13 @@ public enum PostgresFailure implements FailureKind {
         if (state.isEmpty() && Causes.isTimeout(error)) {
             return true;
         }
+        // A socket timeout while connecting means that the server is unreachable, rather than slow.
         if (!state.equals(SqlStates.UNABLE_TO_CONNECT)
                 && Causes.anyMatch(error, SocketTimeoutException.class::isInstance)) {
             return true;
         }
-        // The driver throws a plain RuntimeException only if it is interrupted while opening a connection.
+        // A timeout interrupts the caller. The driver wraps a plain RuntimeException only if it is interrupted while
+        // opening a connection.
         return state.equals(SqlStates.UNEXPECTED_DRIVER_ERROR)
                 && Causes.anyMatch(error, cause -> cause.getClass() == RuntimeException.class);
     }

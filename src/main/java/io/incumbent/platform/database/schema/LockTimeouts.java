@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * How long each attempt to migrate may wait for a table lock, and how long it may keep its locks without progress.
  *
- * <p>A waiting migration blocks lease renewals. Most attempts therefore wait less than a renewal does, so that several
- * renewals in a row cannot collide with an attempt and fail. An occasional attempt waits longer, because PostgreSQL
+ * <p>A waiting migration blocks lease renewals. The regular wait is therefore shorter than the renewal timeout, so that
+ * attempts cannot make several renewals in a row fail. Every fourth attempt uses the extended wait, because PostgreSQL
  * cancels an autovacuum that holds the lock only after {@code deadlock_timeout}, which is one second by default.
  *
  * @param stall see {@link #stallLimit}
@@ -25,7 +25,7 @@ public record LockTimeouts(Duration regular, Duration extended, Duration stall) 
         return config.lockHolderIdleTimeout().orElse(DEFAULT_IDLE_LIMIT);
     }
 
-    /** Returns how long the holder of the schema lock may be silent while it blocks other processes. */
+    /** Returns how long the holder of the schema lock may be idle while it blocks other processes. */
     public static Duration stallLimit(SchemaConfig config, Duration leadershipValidity) {
         long millis = Math.clamp(
                 leadershipValidity.toMillis() / 2, MIN_STALL_LIMIT.toMillis(), DEFAULT_IDLE_LIMIT.toMillis());

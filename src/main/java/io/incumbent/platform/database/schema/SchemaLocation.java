@@ -11,7 +11,7 @@ import java.util.List;
  * Describes where Incumbent's tables are, or where they will be created. Each installation issues its own terms and has
  * its own queue, so an election group must never switch to another installation by accident.
  *
- * @param schema the schema in which the search path finds the tables, or else the schema that is selected for them
+ * @param schema the schema in which the search path finds the tables, or else the configured or current schema
  * @param installed whether the schema contains the tables
  * @param others the other installations in the same database
  */
@@ -45,8 +45,11 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     }
 
     static boolean exists(Connection connection, String schema) throws SQLException {
-        return Sql.queryOne(
-                connection, "SELECT to_regnamespace(quote_ident(?)) IS NOT NULL", row -> row.getBoolean(1), schema);
+        return isTrue(connection, "SELECT to_regnamespace(quote_ident(?)) IS NOT NULL", schema);
+    }
+
+    private static boolean isTrue(Connection connection, String query, Object... values) throws SQLException {
+        return Sql.queryOne(connection, query, row -> row.getBoolean(1), values);
     }
 
     /** Fails if migrating would add a second installation. The caller holds the schema lock, which spans schemas. */
@@ -66,12 +69,12 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     /** Fails if the group has never had a leader here, but has terms or signals in another readable installation. */
     void requireGroupNotElsewhere(Connection connection, String group) throws SQLException, SetupException {
         var hasTerm = "SELECT EXISTS (SELECT FROM leadership WHERE group_name = ?)";
-        if (others.isEmpty() || Sql.queryOne(connection, hasTerm, row -> row.getBoolean(1), group)) {
+        if (others.isEmpty() || isTrue(connection, hasTerm, group)) {
             return;
         }
         for (var other : others) {
             var hasGroup = HAS_GROUP.replace("{schema}", other.quotedSchema());
-            if (other.readable() && Sql.queryOne(connection, hasGroup, row -> row.getBoolean(1), group, group)) {
+            if (other.readable() && isTrue(connection, hasGroup, group, group)) {
                 throw new SetupException(Diagnosis.of(
                                 "the election group already uses another schema of this database.",
                                 "Set incumbent.schema.name to the existing schema, or choose another"
@@ -83,7 +86,7 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
         }
     }
 
-    /** Creates the schema if it is missing. {@code IF NOT EXISTS} would need a privilege even if it exists. */
+    /** Creates the schema if it is missing. {@code IF NOT EXISTS} would always require the CREATE privilege. */
     void createIfMissing(Connection connection) throws SQLException, SetupException {
         if (exists(connection, schema)) {
             return;
@@ -96,7 +99,7 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     /** Fails if the user cannot create the schema. */
     void requireCreatePrivilege(Connection connection) throws SQLException, SetupException {
         var mayCreate = "SELECT has_database_privilege(current_database(), 'CREATE')";
-        if (!Sql.queryOne(connection, mayCreate, row -> row.getBoolean(1))) {
+        if (!isTrue(connection, mayCreate)) {
             throw new SetupException(Diagnosis.of(
                             "the schema does not exist, and the database user cannot create it.",
                             "Check the name, or have an administrator run `CREATE SCHEMA " + schema

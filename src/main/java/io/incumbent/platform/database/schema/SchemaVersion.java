@@ -30,6 +30,7 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
 
     private static final String NOT_INSTALLED = "none";
 
+    /** Returns no row if the user cannot access any schema. */
     private static final String HISTORY_EXISTS =
             "SELECT to_regclass('incumbent_schema_history') IS NOT NULL WHERE current_schema() IS NOT NULL";
 
@@ -71,7 +72,7 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
             return behind(NOT_INSTALLED);
         }
         if (FirstReleaseUpgrade.isNeeded(connection)) {
-            return behind("0");
+            return behind("0"); // The first release used the same version numbers for other migrations.
         }
         var applied = queryStrings(connection, SELECT_APPLIED_VERSIONS);
         var known = IntStream.rangeClosed(1, REQUIRED_VERSION)

@@ -70,7 +70,7 @@ public final class Secrets {
     /** Like {@link #toStandardKey}, but also supports providers that use the text of the secret as the key. */
     static List<VerificationKey> toStandardOrTextKeys(SignatureFormat format, String name, String secret) {
         if (POLAR_SECRET.matcher(secret).matches()) {
-            return List.of(toStandardKey(format, name, secret), toKey(format, name, secret));
+            return List.of(toStandardKey(format, name, secret), toKey(format, name, secret)); // Either may be in use.
         }
         boolean standard = secret.startsWith(PUBLIC_KEY_PREFIX)
                 || withoutVersion(secret).startsWith(StandardWebhooks.SECRET_PREFIX);
