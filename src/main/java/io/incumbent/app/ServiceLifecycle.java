@@ -162,7 +162,7 @@ class ServiceLifecycle {
             }
             LOG.progress(LogMessage.of("instance starting").with("group", identity.group()));
             database.start(ServiceLifecycle::exitOnDatabaseTimeout);
-            // A live reload keeps the HTTP server, so no event reports that it is listening.
+            // onListening() is not called without HTTP, or after a live reload, which keeps the server running.
             if (!httpEnabled || developmentMode) {
                 startServices();
             }
@@ -190,7 +190,7 @@ class ServiceLifecycle {
             trafficPool.expectNoTraffic();
         }
         routing.start();
-        // Only routing by readiness has to wait until the successor passes its probe.
+        // A handover waits for the successor's readiness probe only if traffic is routed by that probe.
         var readinessTimeout = routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay();
         handover.initialize(new LeaderWork(dispatch, proxy, program, sessions), readinessTimeout);
         coordinator.start();
@@ -230,7 +230,7 @@ class ServiceLifecycle {
             throws InterruptedException {
         boolean wasStarted = markStopping();
         if (wasStarted) {
-            // After a live reload, these handlers would remain, and Ctrl-C would no longer stop development mode.
+            // In development mode, these handlers would outlive a live reload, and Ctrl-C would stop working.
             if (!developmentMode) {
                 List.of("TERM", "INT").forEach(name -> SystemSignals.handle(name, this::onRepeatedShutdownSignal));
             }
@@ -238,8 +238,7 @@ class ServiceLifecycle {
             boolean wasLeader = handover.shutDown(shutdown.stepDownDelay(), shutdown.awaitSuccessor());
             awaitRouting(wasLeader);
             proxy.finishRequests();
-            // Finish the webhook requests that are still in progress.
-            intake.drain();
+            intake.drain(); // Finishes the webhook requests that are still in progress.
             // Serve requests on open connections until all of them are closed. A live reload keeps them open.
             if (!developmentMode) {
                 connections.drain();
@@ -249,13 +248,16 @@ class ServiceLifecycle {
 
     /** Keeps serving until traffic is routed to the successor. */
     private void awaitRouting(boolean wasLeader) throws InterruptedException {
+        // Present if this process is exiting under --exit-on-failure, because its program has failed.
         var failure = program.flatMap(ProgramLoop::failureExit);
         if (failure.isPresent() && !failure.get().termEnded()) {
-            return; // There is no successor, so waiting would only delay the restart.
+            return; // No standby has taken over, so waiting would only delay the restart.
         }
         routing.drain(wasLeader ? shutdown.drainDelay() : Duration.ZERO);
         if (failure.isPresent()) {
-            health.leaveServices(); // Not earlier, because a Service for the leader would be left without an endpoint.
+            // The pod is not being deleted, so only a failing readiness probe removes it from the Services that include
+            // standbys. Failing the probe earlier would leave a Service for the leader without an endpoint.
+            health.leaveServices();
             Thread.sleep(shutdown.drainDelay());
         }
         if (routing.writesRouting()) {

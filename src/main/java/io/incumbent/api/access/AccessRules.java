@@ -55,7 +55,7 @@ class AccessRules {
                 identityProvider,
                 ConfigUtils.isProfileActive("prod"),
                 registry.counter("incumbent.authentications.refused", "api", "queue"));
-        // An observer serves only the status, so no token of any role has an effect unless the status requires one.
+        // An observer serves only the status. Unless that requires a token, the configured tokens protect nothing.
         if (runMode == RunMode.OBSERVE && identityProvider.isConfigured() && !instancesRequireToken) {
             Log.of(AccessRules.class)
                     .warn(LogMessage.of("access tokens are configured, but the observer serves all groups without one."
@@ -71,7 +71,7 @@ class AccessRules {
         boolean bearerEnabled = authentication.equals(Optional.of(Authentication.BEARER));
         this.identityProvider = identityProvider;
         this.instancesRequireToken = bearerEnabled;
-        // In production, the queue stays closed unless authentication is explicitly set to none.
+        // If authentication is not set, the queue requires a token in production, and is open in other profiles.
         this.queueRequiresToken = bearerEnabled || (authentication.isEmpty() && production);
         this.rejections = rejections;
     }

@@ -11,7 +11,7 @@ import java.util.Map;
  */
 public final class ExitMessage {
 
-    /** The log category of {@code Main}. It is in two parts, so that it does not count as a dependency. */
+    /** The log category of {@code Main}. It is split so that ArchitectureTest does not take it for a dependency. */
     private static final String LOGGER_NAME = "io.incumbent.app" + ".Main";
 
     private ExitMessage() {}

@@ -42,6 +42,7 @@ class DataSourceChecks implements Check {
         this.traffic = searchPath.appliedTo(FreshConnections.withSettingsOf(traffic));
         others.put("coordination", searchPath.appliedTo(FreshConnections.withSettingsOf(coordination)));
         others.put("verify", searchPath.appliedTo(FreshConnections.withSettingsOf(verify)));
+        // With a direct URL, the setup data source uses that URL, which PostgresChecks already checks.
         if (schema.directUrl().isEmpty()) {
             others.put("setup", searchPath.appliedTo(FreshConnections.withSettingsOf(setup)));
         }

@@ -14,7 +14,8 @@ import java.util.Optional;
 /**
  * What the health check of the work consists of, and how often it runs.
  *
- * @param probes an application that also runs on standbys has only a liveness probe
+ * @param probes the configured probes. The program of {@code incumbent run} can have one of each kind, whereas an
+ *     application that also runs on standbys has only a liveness probe.
  */
 public record HealthSettings(Map<Probe.Kind, Probe> probes, HealthPolicy policy) {
 
@@ -22,7 +23,7 @@ public record HealthSettings(Map<Probe.Kind, Probe> probes, HealthPolicy policy)
     private static final Duration MAX_DURATION = Duration.ofDays(1);
     private static final int MAX_FAILURE_THRESHOLD = 1_000;
 
-    /** Returns the settings, or empty if no probe is configured. The command line takes precedence over a URL. */
+    /** Returns the settings, or empty if there is no probe. A program's liveness probe overrides the health URL. */
     public static Optional<HealthSettings> of(
             ApplicationConfig config, Duration renewInterval, Optional<ProgramProbes> program, Vertx vertx) {
         validate(config);
@@ -35,7 +36,7 @@ public record HealthSettings(Map<Probe.Kind, Probe> probes, HealthPolicy policy)
         var policy = new HealthPolicy(
                 config.healthInterval().orElse(renewInterval),
                 config.healthFailureThreshold(),
-                program.isPresent(),
+                /* checksProgram= */ program.isPresent(),
                 config.startTimeout());
         return probes.isEmpty() ? Optional.empty() : Optional.of(new HealthSettings(probes, policy));
     }
@@ -54,7 +55,7 @@ public record HealthSettings(Map<Probe.Kind, Probe> probes, HealthPolicy policy)
                 config.healthFailureThreshold(),
                 1,
                 MAX_FAILURE_THRESHOLD,
-                3);
+                /* example= */ 3);
     }
 
     private static void validate(String name, Duration value, Duration example) {

@@ -32,7 +32,7 @@ final class HandoverDriver {
     // Only tasks of the serial executor use the following fields, except that other threads read the state.
     private final HandoverExecutor executor;
     private volatile HandoverState state;
-    private Optional<Deadline> timer = Optional.empty();
+    private Optional<Deadline> nextTick = Optional.empty();
     private Duration readinessTimeout = Duration.ZERO;
 
     HandoverDriver(
@@ -93,7 +93,7 @@ final class HandoverDriver {
         applyRoleChanges();
         apply(event);
         applyRoleChanges();
-        serial.execute(this::setTimer);
+        serial.execute(this::setTimer); // Runs after the commands that apply() has queued.
     }
 
     private void applyRoleChanges() {
@@ -114,17 +114,18 @@ final class HandoverDriver {
     /** Schedules a tick for the deadline of the current phase, unless an earlier tick is already scheduled. */
     private void setTimer() {
         state.phase().wakeAt().ifPresent(wakeAt -> {
-            var deadline = timer.map(wakeAt::earlier).orElse(wakeAt);
-            if (!timer.equals(Optional.of(deadline))) {
+            var deadline = nextTick.map(wakeAt::earlier).orElse(wakeAt);
+            if (!nextTick.equals(Optional.of(deadline))) {
                 threads.schedule(deadline.remaining(ticker.nanos()), () -> serial.execute(() -> onTimer(deadline)));
-                timer = Optional.of(deadline);
+                nextTick = Optional.of(deadline);
             }
         });
     }
 
     private void onTimer(Deadline deadline) {
-        if (timer.equals(Optional.of(deadline))) {
-            timer = Optional.empty();
+        // A timer is never canceled, so this one may have been superseded. An extra tick is harmless.
+        if (nextTick.equals(Optional.of(deadline))) {
+            nextTick = Optional.empty();
         }
         process(new HandoverEvent.Tick());
     }

@@ -91,7 +91,7 @@ public final class LeaderlessMonitor implements TransitionListener {
             case READ_BACK_UNREACHABLE -> storeOutageReason(code, Store.READ_BACK);
             case DATABASE_LOCKED, CANDIDACY, OTHER_DATABASE, IMPOSSIBLE_RECORD, PAUSED, PROMOTION ->
                 Optional.of(new GapReport.Reason(code.toString(), Optional.empty()));
-            // The ineligibility of this instance does not explain why no other instance was elected.
+            // Apart from LEASE and TERM, these affect only this instance and do not explain why no other was elected.
             case APPLICATION, OPERATOR, DATABASE, REGISTRATION, RENEWAL, LEASE, TERM -> Optional.empty();
         });
     }

@@ -19,7 +19,7 @@ public final class PromotionLog implements TransitionListener {
 
     private static final String CAUSE = "PostgreSQL has been promoted, and Redis cannot rule out that a term was lost";
 
-    private long loggedTimeline;
+    private long loggedTimeline; // Each promotion starts a new timeline, and its wait is logged only once.
 
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
@@ -30,6 +30,7 @@ public final class PromotionLog implements TransitionListener {
             LOG.info(LogMessage.of(CAUSE + "; this term cannot resume")
                     .with("term", leader.record().term()));
         }
+        // A claim met a term from before a promotion. A matching witness would let Redis show that none was lost.
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Inherited response)
                 && step.role() instanceof Role.Claiming claiming
                 && !claiming.continuity().witnessMatches()

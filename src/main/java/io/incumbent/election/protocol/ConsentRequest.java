@@ -5,7 +5,8 @@ import io.incumbent.election.Term;
 import java.time.Duration;
 
 /**
- * A leader's request to continue without PostgreSQL. The bid and the number form a stamp that never repeats.
+ * A leader's request for the standbys' consent to remain the leader while it cannot reach PostgreSQL. The bid and the
+ * number together identify the request uniquely.
  *
  * @param number increases with each request of this bid
  * @param firstNumber the number of the first request since the last granted term renewal, which identifies the outage

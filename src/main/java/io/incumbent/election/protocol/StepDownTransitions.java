@@ -32,17 +32,17 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
 
     /** Steps down as the leader or withdraws as a candidate, for any reason other than a failed candidacy. */
     Step stepDown(Role role, EndReason reason, long now) {
-        return begin(role, reason, /* stopping= */ false, Optional.empty(), 0, now);
+        return begin(role, reason, /* stopping= */ false, Optional.empty(), /* failedVerifications= */ 0, now);
     }
 
     /** Steps down and names the successor that may bid first. The successor must still win the election. */
     Step handOver(Leader role, EndReason reason, Optional<String> successor, long now) {
-        return begin(role, reason, /* stopping= */ false, successor, 0, now);
+        return begin(role, reason, /* stopping= */ false, successor, /* failedVerifications= */ 0, now);
     }
 
     /** Steps down or withdraws, and then leaves the election permanently. */
     Step shutDown(Role role, Optional<String> successor, long now) {
-        return begin(role, EndReason.SHUTDOWN, /* stopping= */ true, successor, 0, now);
+        return begin(role, EndReason.SHUTDOWN, /* stopping= */ true, successor, /* failedVerifications= */ 0, now);
     }
 
     /**
@@ -64,9 +64,10 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
                     case Standby _, SteppingDown _, Stopped _ ->
                         throw new IllegalStateException("this role has no lease or term to release: " + role);
                 };
-        var unscheduled = new SteppingDown(
+        // The deadline is a placeholder, which enter() replaces.
+        var initial = new SteppingDown(
                 role.bid(), reason, phase, new Deadline(now), stopping, successor, failedVerifications);
-        return enter(unscheduled, phase, now);
+        return enter(initial, phase, now);
     }
 
     Step next(SteppingDown role, Event event, long now) {
@@ -78,6 +79,7 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
             case Event.LeaseReleased(var bid)
             when isInPhase(role, StepDownPhase.RELEASING_LEASE, bid) -> advance(role, now);
             case Event.StopRequested _ -> Step.to(role.thenStop());
+            // A late grant needs no release of its own while the phase that releases it is still to come.
             case Event.LeaseResponded(var bid, var _, var _)
             when isBeforePhase(role, StepDownPhase.RELEASING_LEASE, bid) -> Step.to(role);
             case Event.TermResponded(var bid, var _, var _)
@@ -95,9 +97,12 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
         var timeout = deadlines.timing().callTimeout();
         return switch (event) {
             case Event.LeaseResponded(var bid, var _, LeaseResponse.Granted _) ->
-                Step.to(role, new ReleaseLease(bid, releaseSuccessor(role, bid), timeout));
-            case Event.TermResponded(var bid, var _, TermResponse.Granted _) ->
-                Step.to(role, new ReleaseTerm(bid, releaseReason(role, bid), releaseSuccessor(role, bid), timeout));
+                Step.to(role, new ReleaseLease(bid, stepDownOf(role, bid).flatMap(SteppingDown::successor), timeout));
+            case Event.TermResponded(var bid, var _, TermResponse.Granted _) -> {
+                var stepDown = stepDownOf(role, bid);
+                var reason = stepDown.map(SteppingDown::reason).orElse(EndReason.UNVERIFIED);
+                yield Step.to(role, new ReleaseTerm(bid, reason, stepDown.flatMap(SteppingDown::successor), timeout));
+            }
             case Event.LeaseResponded _, Event.TermResponded _, Event.Verified _, Event.Tick _ -> Step.to(role);
             case Event.ReleaseNotified _, Event.StepDownRequested _, Event.StopRequested _, Event.HolderMismatch _ ->
                 Step.to(role);
@@ -107,23 +112,12 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
     }
 
     /**
-     * Returns the reason to record when releasing a term that was granted late. A renewal may succeed while the term is
-     * being released, which triggers a second release. Either release may arrive first, so both must record the same
-     * reason.
+     * Returns the step-down of this bid, if it is still in progress. A renewal may be granted during a step-down, which
+     * triggers a second release. Either release may arrive first, so both must name the same reason and successor.
      */
-    private static EndReason releaseReason(Role role, Bid bid) {
+    private static Optional<SteppingDown> stepDownOf(Role role, Bid bid) {
         return role instanceof SteppingDown steppingDown && steppingDown.bid().equals(bid)
-                ? steppingDown.reason()
-                : EndReason.UNVERIFIED;
-    }
-
-    /**
-     * Returns the successor to name when releasing a late grant. It must match the successor in the regular release,
-     * because either release may arrive first.
-     */
-    private static Optional<String> releaseSuccessor(Role role, Bid bid) {
-        return role instanceof SteppingDown steppingDown && steppingDown.bid().equals(bid)
-                ? steppingDown.successor()
+                ? Optional.of(steppingDown)
                 : Optional.empty();
     }
 
@@ -151,8 +145,9 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
         var notBefore = wasLeader && !workEnded
                 ? deadlines.earliestBidAfterStepDown(now)
                 : deadlines.nextBidAfterFailedCandidacy(role.failedVerifications(), now);
-        var bidAt = wasLeader ? deadlines.earliestNextRequest(now) : notBefore;
-        return new Standby(role.bid(), bidAt, notBefore, Optional.empty(), role.failedVerifications());
+        // A request before notBefore does not bid. It only queries the leader.
+        var nextRequest = wasLeader ? deadlines.earliestNextRequest(now) : notBefore;
+        return new Standby(role.bid(), nextRequest, notBefore, Optional.empty(), role.failedVerifications());
     }
 
     /** Starts a phase: sets its deadline and sends its command. */
@@ -168,10 +163,6 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
         };
     }
 
-    /**
-     * Returns whether the step-down of this bid has not yet reached the given phase. If so, that phase will also
-     * release any lease or term that is granted late.
-     */
     private static boolean isBeforePhase(SteppingDown role, StepDownPhase phase, Bid bid) {
         return role.phase().compareTo(phase) < 0 && role.bid().equals(bid);
     }

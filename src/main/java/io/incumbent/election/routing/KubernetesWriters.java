@@ -22,11 +22,11 @@ final class KubernetesWriters {
 
     private final RoutingSettings settings;
     private final boolean hasProxy;
-    private final Map<Integer, String> ownPorts = new HashMap<>();
+    private final Map<Integer, String> purposeByPort = new HashMap<>();
     private final InstanceIdentity identity;
     private final Vertx vertx;
 
-    /** Each of these has its own connection, so that none of them can delay another. */
+    /** Each client has its own connection to the API server, so that none of them can delay another. */
     record Clients(List<RoutingWriter> writers, EventRecorder events, List<ServiceInspector> inspectors) {}
 
     KubernetesWriters(
@@ -44,10 +44,10 @@ final class KubernetesWriters {
         this.identity = identity;
         this.vertx = vertx;
         if (httpEnabled) {
-            ownPorts.put(httpPort, "API");
+            purposeByPort.put(httpPort, "API");
         }
         if (managementEnabled) {
-            ownPorts.put(managementPort, "management");
+            purposeByPort.put(managementPort, "management");
         }
     }
 
@@ -67,12 +67,13 @@ final class KubernetesWriters {
             writers.add(new PodLabelWriter(api.get(), leadership, pod, settings.podSelector()));
         } else {
             for (var service : services) {
+                // A stopping proxy holds requests for the next leader, so its pod stays in the application's Service.
                 boolean keepOnShutdown = hasProxy && service.forApplication();
                 writers.add(new EndpointSliceWriter(api.get(), leadership, settings.slices(service), keepOnShutdown));
             }
         }
         var inspectors = services.stream()
-                .map(service -> new ServiceInspector(api.get(), settings.mode(), pod, service, ownPorts))
+                .map(service -> new ServiceInspector(api.get(), settings.mode(), pod, service, purposeByPort))
                 .toList();
         return Optional.of(new Clients(List.copyOf(writers), new EventRecorder(api.get(), pod, identity), inspectors));
     }

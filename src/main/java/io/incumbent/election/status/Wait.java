@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A condition that prevents this instance from joining the election or becoming the leader. An active leader does
- * not count as such a condition.
+ * A condition that prevents this instance from joining the election or becoming the leader. It is normal for a standby
+ * to wait while another instance is the leader, so that is not reported as a condition.
  *
  * @param remaining the time until the condition clears automatically, or empty if that is not known
  */
@@ -16,6 +16,7 @@ public record Wait(Code code, String detail, Optional<Duration> remaining) {
     public enum Code {
         DATABASE,
         REGISTRATION,
+        /** The application is unhealthy or has no session. */
         APPLICATION,
         OPERATOR,
         PAUSED,

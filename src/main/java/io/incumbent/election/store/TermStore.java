@@ -17,6 +17,7 @@ import java.util.Set;
 /**
  * The store that holds terms and instances. Every call has its own timeout. A rejection is a normal return value. If
  * the store does not respond in time, the call throws a {@link RuntimeException} but may still have taken effect.
+ * A <em>read-back</em> verifies a claimed term on a separate connection, which several methods open in advance.
  */
 public interface TermStore {
 
@@ -36,14 +37,14 @@ public interface TermStore {
     /**
      * Warms up the statements for the next claim, and opens the connection for its read-back unless one is still open.
      *
-     * @return whether this instance could claim and verify a term, which a cordon or a replica would prevent
+     * @return whether this instance could claim and verify a term, which it cannot if cordoned or on a replica
      */
     boolean prepareClaim();
 
     /** Throws if this instance could not claim a free term and verify it on a new connection. It changes nothing. */
     void checkAccess();
 
-    /** Opens the connection for the next claim's read-back, unless one is open or being opened. */
+    /** Like {@link #prepareClaim}, but only opens the read-back connection, unless one is open or being opened. */
     void logInEarly();
 
     /** Returns whether a claim would have to wait for the group's row. It neither waits nor keeps the lock. */
@@ -57,20 +58,22 @@ public interface TermStore {
      * term again. An existing term that would last longer than its holder's TTL is capped to that TTL. A cordoned
      * instance is never granted a term.
      *
-     * <p>Like {@link #read}, a rejected claim confirms that this instance is available as a standby. If the leader
-     * keeps its lease in another store, every bid may be granted, so the standby only sends claims.
+     * <p>Like {@link #read}, a rejected claim confirms that this instance is available as a standby. This matters if
+     * the leader keeps its lease in a different store than the standby. The standby may then be granted the lease on
+     * every bid, so it always claims and never reads.
      *
-     * <p>After a promotion, a claim that does not name the server's timeline has to wait, and then skips a range of
-     * terms. The wait begins with the first claim or {@link #read} on that timeline.
+     * <p>A promotion of PostgreSQL starts a new timeline, which may lack the latest terms. Unless {@code continuity}
+     * names that timeline, the claim is granted only after a waiting period, and skips a range of terms. The period
+     * begins with the first claim or {@link #read} on that timeline.
      */
     TermResponse claim(Bid bid, Term highestTerm, Continuity continuity);
 
     /**
      * Renews the term for another TTL. An expired term can be renewed as long as no newer term has been claimed, and
-     * the history then records a gap. After a promotion, the request must name the server's timeline.
+     * the history then records a gap. After a promotion, {@code continuity} must name the server's timeline.
      *
-     * @param sinceExtension how long ago the term was last extended. If present, it determines the gap instead of the
-     *     stored expiry, which does not reflect consent.
+     * @param sinceExtension how long ago the term was last extended. The standbys' consent extends a term without
+     *     updating the stored expiry, so if this value is present, the gap is computed from it instead.
      */
     TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity);
 
@@ -93,7 +96,8 @@ public interface TermStore {
 
     /**
      * Records that this instance, which holds {@code term}, is about to step down, and returns its possible successors.
-     * After a promotion, none counts as confirmed until the term has been renewed, because its claim might wait.
+     * After a promotion, no standby counts as confirmed until the term has been renewed, because until then a
+     * successor's claim might have to wait (see {@link #claim}).
      */
     Standbys announceStepDown(Term term);
 
@@ -162,7 +166,8 @@ public interface TermStore {
         }
 
         /**
-         * Returns whether an instance understands numbered handover messages, which were introduced with priorities.
+         * Returns whether an instance can be asked to prepare its claim. The numbered handover messages for this were
+         * introduced in the same release as priorities, so an instance that has a priority understands them.
          */
         public boolean supportsPreparation(String instance) {
             return priorities.containsKey(instance);

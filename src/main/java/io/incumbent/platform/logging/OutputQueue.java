@@ -20,7 +20,7 @@ final class OutputQueue {
 
     private static final int CAPACITY = 2048;
 
-    /** The time limit is counted in waits of this length. A pause of the process then costs only one of them. */
+    /** The time limit counts waits of this length, not elapsed time, so a process pause uses up only one wait. */
     private static final Duration WAIT_STEP = Duration.ofMillis(50);
 
     private static final AtomicLong DROPPED_COUNT = new AtomicLong();
@@ -94,7 +94,7 @@ final class OutputQueue {
     /** Waits until all queued writes have finished, or until the time limit is used up. */
     void flush() {
         if (isWriterThread()) {
-            return;
+            return; // The writer would wait for itself.
         }
         var awaited = lastWrite;
         synchronized (waitLock) {

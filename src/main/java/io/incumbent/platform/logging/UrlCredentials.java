@@ -17,7 +17,7 @@ public final class UrlCredentials {
 
     static final String REDACTED = "***";
 
-    /** The user information in the example URLs of error messages. */
+    /** The example URLs in error messages contain this text, which is not a secret and must stay readable. */
     private static final String PLACEHOLDER = "user:password@host";
 
     private static final Pattern LIST_SEPARATOR = Pattern.compile(",\\s*(?=(?:rediss?|unix|https?)://)");
@@ -25,7 +25,7 @@ public final class UrlCredentials {
     private static final Pattern IPV6_HOST = Pattern.compile("\\[[0-9A-Fa-f:.%]+](?::\\d+)?");
     private static final Pattern END_OF_AUTHORITY = Pattern.compile("[/?#]|\\z");
 
-    /** The names of common parameters. No password is likely to contain one of them between & and =. */
+    /** Matches a common parameter name and =. After an ampersand, this text is unlikely to be part of a password. */
     private static final String PARAMETER =
             "(?i:user|password|ssl\\w*|db|application_?name|options|currentSchema|prepareThreshold|\\w+Timeout)=";
 
@@ -40,11 +40,11 @@ public final class UrlCredentials {
     private static final Pattern PASSWORD_VALUE =
             Pattern.compile("(?s)(?<=(?i:password)=).*?(?=&" + PARAMETER + "|\\z)");
 
-    /** Allows quotation marks and a missing slash, so that an error message can show these mistakes. */
+    /** Also matches after quotation marks or with a missing slash, so that an error message can show such a URL. */
     private static final Pattern START_OF_URL = Pattern.compile("(?i)[\\s\"']*(?:jdbc:|[a-z][a-z0-9+.-]*:/)");
 
     /** Matches a connection string of another client, such as {@code Host=db;Pwd=secret}. */
-    private static final Pattern KEYWORDS = Pattern.compile("[^?]*[;,\\s]\\w+\\s*=");
+    private static final Pattern KEY_VALUE_FORMAT = Pattern.compile("[^?]*[;,\\s]\\w+\\s*=");
 
     private static final Pattern QUERY = Pattern.compile("(?s)\\?.*=");
 
@@ -55,7 +55,7 @@ public final class UrlCredentials {
     /** Returns whether a value resembles a URL. Any other value must not be shown, because its structure is unknown. */
     public static boolean isUrl(String value) {
         return START_OF_URL.matcher(value).lookingAt()
-                && !KEYWORDS.matcher(value).lookingAt();
+                && !KEY_VALUE_FORMAT.matcher(value).lookingAt();
     }
 
     /** Replaces the user information and the value of each password parameter. */
@@ -67,7 +67,7 @@ public final class UrlCredentials {
         return redacted.toString();
     }
 
-    /** Returns each password, and the variants that a parser sees if it takes a special character for syntax. */
+    /** Returns each password, and what a parser may make of it: without backslashes, or cut off at a delimiter. */
     static Stream<String> passwords(String urls) {
         var inUserInfo = find(urls).stream()
                 .flatMap(range -> Stream.of(range, withRestOfQuery(urls, range)))
@@ -77,10 +77,10 @@ public final class UrlCredentials {
         var passwords = Stream.concat(inUserInfo, inParameters)
                 .flatMap(password -> Stream.of(password, password.replace("\\", "")))
                 .flatMap(password -> Stream.of(password, password.split("[&#,]", -1)[0]));
-        return KEYWORDS.matcher(urls).lookingAt() ? Stream.concat(Stream.of(urls), passwords) : passwords;
+        return KEY_VALUE_FORMAT.matcher(urls).lookingAt() ? Stream.concat(Stream.of(urls), passwords) : passwords;
     }
 
-    /** In {@code host:80?token=a@b}, the text after the {@code @} could be a host or the rest of a token. */
+    /** Extends the range if its {@code @} may be in a query: in {@code host:80?token=a@b}, b may be secret too. */
     private static Range withRestOfQuery(String urls, Range range) {
         boolean mayEndInQuery = urls.startsWith("@", range.end())
                 && QUERY.matcher(urls).region(range.start(), range.end()).find();
@@ -101,7 +101,8 @@ public final class UrlCredentials {
     }
 
     private static void findInUrl(String text, int urlStart, int end, List<Range> ranges) {
-        int start = skip(SCHEME.matcher(text).region(urlStart, end));
+        int start = indexAfter(SCHEME.matcher(text).region(urlStart, end));
+        // If there is no user information, this index is below start, so every password parameter comes after it.
         int at = text.startsWith(PLACEHOLDER, start) ? -1 : endOfUserInfo(text, start, end);
         if (at > start) {
             ranges.add(new Range(start, at));
@@ -121,17 +122,17 @@ public final class UrlCredentials {
     private static int endOfUserInfo(String text, int start, int end) {
         var upToParameter = UP_TO_PARAMETER.matcher(text).region(start, end);
         int lastAt = text.lastIndexOf('@', (upToParameter.lookingAt() ? upToParameter.end() : end) - 1);
-        int colon = text.indexOf(':', skip(IPV6_HOST.matcher(text).region(start, end)));
+        int colon = text.indexOf(':', indexAfter(IPV6_HOST.matcher(text).region(start, end)));
         if (colon >= 0 && colon < lastAt) {
-            return lastAt;
+            return lastAt; // The password may contain any character, so it extends to the last possible @.
         }
-        // There is no password without a colon, but a username can be a token.
+        // Without a colon there is no password, but the username can be a token. Only an @ before the path counts.
         var authority = END_OF_AUTHORITY.matcher(text).region(start, end);
         return authority.find() ? text.lastIndexOf('@', authority.start() - 1) : lastAt;
     }
 
-    /** Returns the start of the matcher's region, or the end of the match that starts there. */
-    private static int skip(Matcher matcher) {
+    /** Returns the index after the match at the start of the region, or the start of the region if there is none. */
+    private static int indexAfter(Matcher matcher) {
         return matcher.lookingAt() ? matcher.end() : matcher.regionStart();
     }
 }

@@ -83,7 +83,7 @@ public class Loops {
                 .toList();
     }
 
-    /** Returns false if a loop that performs no I/O is stuck. */
+    /** Returns false if a loop that performs no I/O is stuck. Any other loop may just be waiting for a store. */
     public boolean isAlive() {
         return loops.stream().noneMatch(loop -> loop.work() == Work.NO_IO && loop.isOverdue(OVERDUE_TOLERANCE));
     }

@@ -20,7 +20,7 @@ final class UnderscoreHostTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        // The JDK's own check is disabled only here, where its replacement is certain to run.
+        // This disables the JDK's host name check. It is done here so that the replacement below is certain to run.
         var parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("");
         engine.setSSLParameters(parameters);

@@ -102,7 +102,7 @@ enum Libc {
         return Linker.nativeLinker().defaultLookup().findOrThrow(symbol);
     }
 
-    /** Allocates a C string from raw bytes, one per character, and returns its address. */
+    /** Allocates a C string and returns its address. Each character of {@code bytes} stands for one raw byte. */
     static long cString(Arena arena, String bytes) {
         return arena.allocateFrom(bytes, StandardCharsets.ISO_8859_1).address();
     }

@@ -69,7 +69,8 @@ public class ServerTls {
                     "%s.tls-configuration-name is %s, but there are no quarkus.tls.%<s.* settings. Correct the name."
                             .formatted(server, name.get()));
         }
-        // The registry takes precedence, and has already loaded its files.
+        // A certificate in the TLS registry (quarkus.tls.*) takes precedence, and Quarkus has already loaded it. The
+        // server's own certificate settings apply only if the server does not name a configuration in the registry.
         boolean inRegistry =
                 configuration.map(TlsConfiguration::getKeyStoreOptions).isPresent();
         var prefix = server + ".ssl.certificate";
@@ -85,6 +86,7 @@ public class ServerTls {
     @SuppressWarnings("deprecation") // Quarkus still reads key-store-key-password.
     private boolean loadFiles(String prefix, CertificateConfig certificate) {
         try {
+            // The trust store is loaded only to detect errors in its settings.
             var _ = TlsUtils.computeTrustOptions(certificate, certificate.trustStorePassword());
             var keys = TlsUtils.computeKeyStoreOptions(
                     certificate,

@@ -22,6 +22,7 @@ import org.postgresql.PGConnection;
  */
 public final class PoolerCheck {
 
+    /** Connections start with named statements disabled. This URL parameter keeps the configured threshold. */
     private static final Pattern DIRECT_THRESHOLD_VALUE =
             Pattern.compile("&" + LoginDriver.DIRECT_THRESHOLD + "=(-?\\d+)");
 

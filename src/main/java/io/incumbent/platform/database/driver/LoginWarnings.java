@@ -45,7 +45,9 @@ class LoginWarnings {
         }
     }
 
+    /** The main URL with the default data source's properties. Every data source is compared with it. */
     private final Source main;
+
     private final List<Source> dataSources = new ArrayList<>();
 
     LoginWarnings(DatabaseConfig database, DataSourcesJdbcRuntimeConfig jdbc, Config config) {
@@ -53,11 +55,11 @@ class LoginWarnings {
             var url = DataSourceUrl.of(config, name);
             dataSources.add(new Source(url.key(), url.value(), dataSource.jdbc().additionalJdbcProperties()));
         });
-        var traffic = jdbc.dataSources().get(DataSourceUtil.DEFAULT_DATASOURCE_NAME);
+        var defaultSource = jdbc.dataSources().get(DataSourceUtil.DEFAULT_DATASOURCE_NAME);
         this.main = new Source(
                 URL_KEY,
                 database.url(),
-                traffic == null ? Map.of() : traffic.jdbc().additionalJdbcProperties());
+                defaultSource == null ? Map.of() : defaultSource.jdbc().additionalJdbcProperties());
     }
 
     void log() {
@@ -97,6 +99,7 @@ class LoginWarnings {
 
     private static List<LogMessage> ignoredVariables(LoginSettings settings, Map<String, String> environment) {
         return LIBPQ_VARIABLES.entrySet().stream()
+                // Skip a variable that is empty or whose value does not require any protection.
                 .filter(entry -> !environment.getOrDefault(entry.getKey(), "").matches("|disable|allow|prefer"))
                 .filter(entry -> !settings.isSet(entry.getValue()))
                 .map(entry -> LogMessage.of("%s has no effect on Incumbent's connections. Set the parameter %s in %s."
@@ -104,7 +107,7 @@ class LoginWarnings {
                 .toList();
     }
 
-    /** All data sources normally send the same password, so the weakest one determines how safe it is. */
+    /** All data sources normally send the same password, so each needs the protections that the main one has. */
     private static Optional<LogMessage> weakerThanExpected(
             Source source, LoginSettings actual, LoginSettings expected) {
         var missing = new ArrayList<String>();

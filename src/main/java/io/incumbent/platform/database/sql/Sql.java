@@ -42,7 +42,7 @@ public final class Sql {
         void accept(ResultSet row) throws SQLException;
     }
 
-    /** Receives the rows of the statement at a position in a round trip, counting from zero. */
+    /** Receives the rows of one statement in a round trip. {@code position} is its index, counting from zero. */
     record Listener(int position, RowConsumer rows) {}
 
     @FunctionalInterface
@@ -63,6 +63,7 @@ public final class Sql {
             this(sql, Arrays.<@Nullable Object>asList(values), /* cached= */ true, /* indivisible= */ false);
         }
 
+        /** The timeouts last for one transaction, so in autocommit mode they must share the request's round trip. */
         private Request precededBy(TransactionTimeouts timeouts, boolean autoCommit) {
             var allValues = new ArrayList<@Nullable Object>(timeouts.values());
             allValues.addAll(values);
@@ -90,13 +91,13 @@ public final class Sql {
         return query(connection, new Request(sql, values), mapper, /* ignoredQueries= */ 0, List.of());
     }
 
-    /** @param ignoredQueries the number of queries at the end of the statement whose rows are not wanted */
+    /** Returns the rows of the last query, not counting the final {@code ignoredQueries} queries of the request. */
     static <T> List<T> query(
             Connection connection, Request request, RowMapper<T> mapper, int ignoredQueries, List<Listener> listeners)
             throws SQLException {
         return send(connection, request, statement -> {
             var results = collectResults(statement, listeners);
-            int wanted = results.size() - 1 - ignoredQueries;
+            int wanted = results.size() - 1 - ignoredQueries; // Negative if the request has no such query.
             var rows = new ArrayList<T>();
             while (wanted >= 0 && results.get(wanted).next()) {
                 rows.add(mapper.read(results.get(wanted)));
@@ -108,7 +109,8 @@ public final class Sql {
     /** Returns the result of each query in the round trip, after the listeners have read their rows. */
     private static List<ResultSet> collectResults(Statement executed, List<Listener> listeners) throws SQLException {
         var results = new ArrayList<ResultSet>();
-        // JDBC reports an update count of -1 both for a query and after the last result.
+        // JDBC reports an update count of -1 both for a query and after the last result. There is always a first
+        // result, so here it means a query. Later, it means the end unless getMoreResults() has reported a query.
         boolean isQuery = executed.getUpdateCount() < 0;
         for (int position = 0; isQuery || executed.getUpdateCount() >= 0; position++) {
             if (isQuery) {
@@ -179,9 +181,9 @@ public final class Sql {
     }
 
     /**
-     * If a null has no type, the driver describes the statement, and from then on sends it in a round trip of its own.
-     * In autocommit mode, that is also a transaction of its own. The type {@code unknown} prevents that, and still lets
-     * the server infer the real type.
+     * Returns a null for a request that must not be split. If a null has no type, the driver asks the server to
+     * describe the statement, and from then on sends it in a separate round trip, which in autocommit mode is also a
+     * separate transaction. The type {@code unknown} prevents that, and still lets the server infer the real type.
      */
     private static PGobject typedNull() {
         var value = new PGobject();

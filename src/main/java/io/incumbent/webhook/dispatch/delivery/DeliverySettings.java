@@ -50,9 +50,12 @@ public final class DeliverySettings {
                         "breaker-max-delay", config.breakerMaxDelay())
                 .forEach((key, value) -> checkRange(key, value, MAX_DURATION));
         checkRange("max-age", config.maxAge(), MAX_SIGNAL_AGE);
-        checkNotAbove("initial-backoff", config.initialBackoff(), "max-backoff", config.maxBackoff());
-        checkNotAbove(
-                "breaker-initial-delay", config.breakerInitialDelay(), "breaker-max-delay", config.breakerMaxDelay());
+        ConfigRules.requireNotAbove(
+                PREFIX + "initial-backoff", config.initialBackoff(), PREFIX + "max-backoff", config.maxBackoff());
+        ConfigRules.requireNotAbove(
+                PREFIX + "breaker-initial-delay", config.breakerInitialDelay(),
+                PREFIX + "breaker-max-delay", config.breakerMaxDelay());
+        // The last argument of each of these rules is the example value for the error message.
         ConfigRules.requireBetween(PREFIX + "backoff-multiplier", config.backoffMultiplier(), 1.0, 1000.0, 3.0);
         for (int status : config.deadStatuses().orElse(List.of())) {
             ConfigRules.requireBetween(PREFIX + "dead-statuses", status, 400, 599, 422);
@@ -105,7 +108,7 @@ public final class DeliverySettings {
         return new TargetLimits(
                 () -> new CircuitBreaker(
                         config.breakerFailures(), config.breakerInitialDelay(), config.breakerMaxDelay(), random),
-                config.breakerFailures(),
+                /* throttleThreshold= */ config.breakerFailures(),
                 rate,
                 now);
     }
@@ -119,14 +122,10 @@ public final class DeliverySettings {
     }
 
     static Optional<StandardWebhooks> signer(DeliveryConfig config) {
-        return config.secrets().map((List<String> secrets) -> StandardWebhooks.of(PREFIX + "secrets", secrets));
+        return config.secrets().map(secrets -> StandardWebhooks.of(PREFIX + "secrets", secrets));
     }
 
     private static void checkRange(String key, Duration value, Duration max) {
         ConfigRules.requireBetween(PREFIX + key, value, Duration.ofMillis(1), max, Duration.ofSeconds(10));
-    }
-
-    private static void checkNotAbove(String lowKey, Duration low, String highKey, Duration high) {
-        ConfigRules.requireNotAbove(PREFIX + lowKey, low, PREFIX + highKey, high);
     }
 }

@@ -26,7 +26,8 @@ public record DeliveryTimeouts(Map<String, Duration> bySource, Map<String, Strin
         var bySource = new HashMap<String, Duration>();
         sources.all().forEach((name, source) -> source.timeout().ifPresent(timeout -> {
             var key = "incumbent.sources." + name + ".timeout";
-            ConfigRules.requireBetween(key, timeout, Duration.ofMillis(1), MAX_JOB_DURATION, MAX_JOB_DURATION);
+            ConfigRules.requireBetween(
+                    key, timeout, Duration.ofMillis(1), MAX_JOB_DURATION, /* example= */ MAX_JOB_DURATION);
             bySource.put(name, timeout);
         }));
         var sourcesBySchedule = new HashMap<String, String>();
@@ -43,9 +44,9 @@ public record DeliveryTimeouts(Map<String, Duration> bySource, Map<String, Strin
                 .or(() -> isScheduled(source, key) ? Optional.of(MAX_JOB_DURATION) : Optional.empty());
     }
 
-    /** A schedule can share its source with webhooks, so the source alone does not identify a scheduled signal. */
+    /** A schedule can share its source with webhooks, so the key must also name a schedule that has this source. */
     private boolean isScheduled(String source, String key) {
-        return sourcesBySchedule.containsValue(source)
+        return sourcesBySchedule.containsValue(source) // Avoids parsing the keys of other sources.
                 && OccurrenceKey.parse(key)
                         .filter(occurrence -> source.equals(sourcesBySchedule.get(occurrence.schedule())))
                         .isPresent();

@@ -76,19 +76,12 @@ public record JsonPointer(String text, List<String> tokens) {
     }
 
     private static Optional<JsonValue> child(JsonValue parent, String token) {
-        return switch (parent) {
-            case JsonValue.JsonObject(var fields) -> lastFieldNamed(token, fields);
-            case JsonValue.JsonArray(var values)
-            when ARRAY_INDEX.matcher(token).matches() -> {
-                int index = Integer.parseInt(token);
-                yield index < values.size() ? Optional.of(values.get(index)) : Optional.empty();
-            }
-            case JsonValue.JsonArray _,
-                    JsonValue.JsonString _,
-                    JsonValue.JsonNumber _,
-                    JsonValue.JsonBoolean _,
-                    JsonValue.JsonNull _ -> Optional.empty();
-        };
+        if (parent instanceof JsonValue.JsonArray(var values)
+                && ARRAY_INDEX.matcher(token).matches()) {
+            int index = Integer.parseInt(token);
+            return index < values.size() ? Optional.of(values.get(index)) : Optional.empty();
+        }
+        return parent instanceof JsonValue.JsonObject(var fields) ? lastFieldNamed(token, fields) : Optional.empty();
     }
 
     private static Optional<JsonValue> lastFieldNamed(String name, List<JsonValue.Field> sortedFields) {

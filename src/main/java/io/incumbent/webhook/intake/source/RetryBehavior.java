@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param bodyMayDiffer whether a retry can have a different body than the first attempt. Only then is a request with a
  *     known event ID and a different body a duplicate.
  * @param bodyWindow how long an identical body without an ID counts as a duplicate, or empty for the default
- * @param resends the schedule of a provider that resends a failed request too briefly to count as retrying
+ * @param resends the schedule of a provider that resends a failed request, but gives up so soon that it does not count
+ *     as a provider that retries
  */
 public record RetryBehavior(
         boolean retries, boolean bodyMayDiffer, Optional<Duration> bodyWindow, Optional<Resends> resends) {
@@ -20,7 +21,7 @@ public record RetryBehavior(
         /** How long the provider waits for a response. The interval counts from the response. */
         private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
-        /** Allows for an instance that read the previous request late. */
+        /** If an instance read the previous request late, the resend appears to be early. This allows for that. */
         private static final Duration EARLY_TOLERANCE = Duration.ofSeconds(1);
 
         /** Allows for delays at the provider and in the network. */
@@ -36,7 +37,7 @@ public record RetryBehavior(
             return interval.plus(RESPONSE_TIMEOUT);
         }
 
-        /** Returns how long a request's resend is still expected if the provider is late. */
+        /** Returns the longest time between two consecutive requests for one event, if the provider is late. */
         public Duration lateGap() {
             return maxGap().plus(LATE_TOLERANCE);
         }

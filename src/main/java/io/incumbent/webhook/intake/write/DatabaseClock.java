@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * Converts this process's monotonic time to the database's clock, so that times of arrival at different instances can
  * be compared, whatever their wall clocks show.
  *
- * <p>Each query gives a lower and an upper bound for the offset between the clocks. The offset changes only if it is
- * outside these bounds, so a slow query does not distort it, and consecutive webhooks keep their order.
+ * <p>The conversion needs the <em>origin</em>, which is the database's time at which the monotonic clock showed zero.
+ * Each query gives a lower and an upper bound for the origin. The known origin is replaced only if it is outside these
+ * bounds, so a slow query does not distort it, and consecutive webhooks keep their order.
  */
 @Singleton
 class DatabaseClock {
@@ -26,12 +27,7 @@ class DatabaseClock {
     private static final Duration PRECISION = Duration.ofMillis(1);
     private static final int MAX_QUERIES = 3;
 
-    /**
-     * The state of the database's clock.
-     *
-     * @param origin the database's time at which the monotonic clock showed zero
-     * @param uptime the time since the server started
-     */
+    /** @param uptime the time since the server started */
     record Reading(Instant origin, Duration uptime) {
         Instant timeAt(long nanos) {
             return origin.plusNanos(nanos).truncatedTo(ChronoUnit.MICROS);
@@ -47,7 +43,7 @@ class DatabaseClock {
         this.ticker = ticker;
     }
 
-    /** Queries the clock, and repeats the query if the offset has changed, in case the response was late. */
+    /** Repeats the query a few times while the origin changes, because a delayed response sets it too early. */
     Reading read(Connection connection) throws SQLException {
         for (int queries = 1; ; queries++) {
             var previous = origin.get();

@@ -29,16 +29,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Inserts batches of signals and detects the ones that are already stored.
+ * Inserts batches of signals and detects the ones that are already stored. An idempotency key that is derived from the
+ * body is a <em>body key</em>. It can be stored repeatedly, so {@link BodyKeyUses} numbers each <em>use</em> of it.
  *
- * <p>Every instance inserts keys in the same order, so two batches with the same keys cannot deadlock. Deliveries are
- * inserted in batch order, because their sequence numbers record the order of arrival.
+ * <p>Every instance inserts keys in the same order, so two batches with the same keys cannot deadlock. The signals'
+ * delivery rows, in contrast, are inserted in batch order, because their sequence numbers record the order of arrival.
  *
  * <p>A signal that is not inserted is either a duplicate or a conflict. A second statement reads the existing signal,
  * because the insert's snapshot cannot see rows that were committed while it waited for a lock.
  *
- * <p>If a provider reuses an event ID for a different body, the row is inserted again under a key that includes the
- * digest of its body. Every transaction inserts these keys after all others, which preserves the lock order.
+ * <p>If a provider reuses an event ID for a different body, the row is inserted as a <em>variant</em>, under a
+ * <em>qualified key</em> that includes the digest of its body. Every transaction inserts these keys after all others,
+ * which preserves the lock order.
  */
 @Singleton
 public class IdempotentInsert {
@@ -106,7 +108,7 @@ public class IdempotentInsert {
 
         var outcomes = insertOrFind(connection, batch, term);
         insertVariants(connection, batch, term, outcomes, signal -> signal.key().qualifiedBy(signal.bodyDigest()));
-        // The qualified key can be taken too, if the sender has used the same text as an event ID.
+        // If the sender has used the text of the qualified key as an event ID, that key is taken too. Use a unique one.
         insertVariants(connection, batch, term, outcomes, _ -> SignalKey.unique());
         return batch.stream().map(row -> requireNonNull(outcomes.get(row.id()))).toList();
     }
@@ -181,16 +183,15 @@ public class IdempotentInsert {
                 .with("ids", SignalColumns.ids(rows))
                 .with("digests", SignalColumns.bodyDigests(rows))
                 .with("arrival_times", SignalColumns.arrivalTimes(rows))
-                .with("last_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
-                        .last()))
-                .with("key_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
-                        .number()));
+                .with("last_uses", useColumn(rowsWithUses, uses, Use::last))
+                .with("key_uses", useColumn(rowsWithUses, uses, Use::number));
         return new FencedStatement<>(
                 term -> {
                     var bound = insert.with("term", term.map(Term::number));
                     if (SignalRow.areLarge(rows)) {
-                        // PostgreSQL's idle timeout keeps running until it has received a complete message. An uncached
-                        // statement starts with a short Parse message instead of the Bind message with the bodies.
+                        // PostgreSQL's idle timeout keeps running until it has received a complete message, so it
+                        // could expire while the large Bind message with the bodies is being sent. An uncached
+                        // statement starts with a short Parse message instead.
                         return bound.uncached();
                     }
                     // Without ordering keys and body keys, the insert scans no table, so one plan suits all batches.
@@ -215,13 +216,12 @@ public class IdempotentInsert {
             return Map.entry(row.id(), sameBody ? new Stored.SameBody(storedId) : new Stored.DifferentBody(storedId));
         };
         var outcomes = SignalColumns.bindKeys(SELECT_EXISTING, identity.group(), rows)
-                .with("key_uses", Sql.column(rows, Integer[]::new, row -> useOf(row, uses)
-                        .number()))
+                .with("key_uses", useColumn(rows, uses, Use::number))
                 .query(connection, compareBodies);
         return outcomes.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    private static Use useOf(SignalRow row, Map<UUID, Use> uses) {
-        return uses.getOrDefault(row.id(), Use.SENDER_KEY);
+    private static Object useColumn(List<SignalRow> rows, Map<UUID, Use> uses, Function<Use, Integer> field) {
+        return Sql.column(rows, Integer[]::new, row -> field.apply(uses.getOrDefault(row.id(), Use.SENDER_KEY)));
     }
 }
