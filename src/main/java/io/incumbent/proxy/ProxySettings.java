@@ -67,7 +67,7 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
             }
             requireTargetIsNotOwnPort(target, key, ownPort);
         });
-        // The proxy and the application can share a port number if they listen on different addresses.
+        // A target on the proxy's port number is the proxy itself only if the proxy also listens on that address.
         if (isWildcard(listener.host())
                 || (target.port() == port && resolve(listener.host()).equals(resolve(target.host())))) {
             requireTargetIsNotOwnPort(target, "incumbent.proxy.port", port);

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The names of the known sources, which reveal a misspelled name in a request from a worker or an operator. */
+/** The names of the known sources. They are used to detect a misspelled name in a request to the API. */
 @Singleton
 class KnownSources {
 

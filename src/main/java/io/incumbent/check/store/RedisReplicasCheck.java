@@ -16,7 +16,7 @@ import java.util.function.IntSupplier;
 /**
  * Checks whether the replicas of Redis would let the leader ride through a PostgreSQL outage.
  *
- * @param stored waits for the number of replicas that the group has recorded
+ * @param stored returns the number of replicas that the group has recorded, and blocks until that has been read
  */
 record RedisReplicasCheck(
         RedisClient client, RedisKeys keys, RedisReplicas replicas, Timing timing, Ticker ticker, IntSupplier stored)

@@ -32,7 +32,7 @@ public final class SignalFormatter {
     }
 
     public static String details(JsonNode signal) {
-        var result = new StringBuilder(new TextTable("ID:", text(signal, "id"))
+        var result = new TextTable("ID:", text(signal, "id"))
                 .addRow("Status:", text(signal, "status"))
                 .addRow("Source:", text(signal, "source"))
                 .addRow("Key:", text(signal, "key"))
@@ -43,7 +43,7 @@ public final class SignalFormatter {
                 .addRow("Detail:", text(signal, "detail"))
                 .addRow("Content type:", text(signal, "contentType"))
                 .addRow("Trace ID:", traceId(signal))
-                .render(/* fitTerminal= */ false));
+                .render(/* fitTerminal= */ false);
         if (!signal.path("attempts").isEmpty()) {
             var attempts = new TextTable("ATTEMPT", "STARTED", "BY", "OUTCOME", "DETAIL");
             for (var attempt : signal.path("attempts")) {
@@ -54,9 +54,9 @@ public final class SignalFormatter {
                         text(attempt, "outcome"),
                         text(attempt, "detail"));
             }
-            result.append(System.lineSeparator()).append(attempts);
+            result += System.lineSeparator() + attempts;
         }
-        return result.append(body(signal)).toString();
+        return result + body(signal);
     }
 
     private static String traceId(JsonNode signal) {

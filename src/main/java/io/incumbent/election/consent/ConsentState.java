@@ -7,9 +7,9 @@ import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
 /**
- * The state of the {@link ConsentMachine}.
+ * The state of the {@link ConsentMachine}. A request is a leader's request to ride through a PostgreSQL outage.
  *
- * @param highestTerm the highest term that this instance has led or read from Redis, unless both stores have lost it
+ * @param highestTerm the highest term that this instance has led or read from Redis. Older requests are ignored.
  * @param received the latest request, unless its bid has been released
  * @param reply the latest reply of this instance
  * @param promisedUntil when this instance may bid again, or empty if it may bid now
@@ -28,7 +28,7 @@ record ConsentState(
      */
     record Received(ConsentRequest request, long firstReadAt, boolean open) {
 
-        /** Returns the time by which a validity period that rests on this request has ended. */
+        /** Returns the time by which any validity period that the leader gained from this request has ended. */
         Deadline expiresAt() {
             return Deadline.after(request.ttl(), firstReadAt);
         }
@@ -61,9 +61,9 @@ record ConsentState(
     }
 
     /**
-     * Lowers the highest term to one that both stores agree on. The higher terms were issued in a zone whose primaries
-     * have both been replaced since. This waits until any promise has ended, because the release of the lower term
-     * could otherwise end a promise that was made for a higher one.
+     * Lowers the highest term to one that both stores agree on. The stores can lose terms if a zone with both primaries
+     * fails, and this instance would then ignore the new leader's requests. Nothing changes during a promise, because
+     * the release of the lower term could otherwise end a promise that was made for a higher one.
      */
     ConsentState withAgreedTerm(Term term) {
         return promisedUntil.isEmpty() && highestTerm.isGreaterThan(term)

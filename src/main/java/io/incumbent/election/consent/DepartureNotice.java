@@ -20,6 +20,8 @@ public final class DepartureNotice implements TransitionListener {
     private final InstanceIdentity identity;
     private final CurrentRole currentRole;
     private final Optional<ConsentCalls> calls;
+
+    /** Whether ride-through is enabled on this instance, or a leader has been seen requesting it. */
     private volatile boolean groupRidesThrough;
 
     public DepartureNotice(
@@ -41,6 +43,7 @@ public final class DepartureNotice implements TransitionListener {
     /** Sends the notice if this instance has left the election, and then runs {@code done}, even after a failure. */
     public void send(Runnable done) {
         if (calls.isPresent() && groupRidesThrough && currentRole.get() instanceof Role.Stopped) {
+            // A read of the mailbox first stores the given reply, which is all that is needed here.
             calls.get().read(Optional.of(new ConsentReply.Departure(identity.instance())), _ -> done.run());
         } else {
             done.run();

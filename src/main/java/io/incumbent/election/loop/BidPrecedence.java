@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * Lets a preferred instance bid first: one with a better {@link Rank} or, after a store outage, the previous leader.
- * While this instance defers to another, it only probes the lease. Once it has waited, it bids like any other instance
- * until there is a leader again.
+ * While this instance defers to another, it only probes the lease, which queries it without acquiring it. Once it has
+ * waited, it bids like any other instance until there is a leader again.
  *
  * <p>No store grants or rejects anything because of these rules, so they cannot affect safety. Except for
  * {@link #onPoll}, all methods must be called on the election thread.
@@ -51,7 +51,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     /** Whether the lease has been reserved for this instance since there was last a leader. */
     private boolean isSuccessor;
 
-    /** Whether the latest request was only a probe because of these rules, in which case a bid has to follow. */
+    /** Whether these rules reduced the latest bid to a probe. If so, a real bid is triggered when the wait ends. */
     private boolean isDeferring;
 
     /**
@@ -85,7 +85,10 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         return Deadline.isDue(earliestBid(now), now);
     }
 
-    /** Returns when this instance may bid, or empty if its wait has not begun yet. */
+    /**
+     * Returns when this instance may bid, or empty if that is not known yet. The wait for a better rank begins only
+     * when the lease is seen free, and the wait for the previous leader only when the stores have recovered.
+     */
     private Optional<Deadline> earliestBid(long now) {
         var peers = polled.peers();
         if (isSuccessor) {
@@ -94,7 +97,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         var byRank = earliestBidByRank(now);
         boolean defersToPreviousLeader = outage.isPresent() && peers.holderMayResume();
         return defersToPreviousLeader
-                ? byRank.flatMap(at -> endOfWait(outage.get()).map(at::later))
+                ? byRank.flatMap(at -> resumeDeadline(outage.get()).map(at::later))
                 : byRank;
     }
 
@@ -105,14 +108,15 @@ public final class BidPrecedence implements TransitionListener, PollListener {
 
     /**
      * Returns how long to leave a free lease to others. The delay grows with the number of distinct ranks above this
-     * instance's, and is zero if there is none. A failed instance takes the longest delay if a standby has not failed,
-     * because that standby may not know of the failure yet and may still be deferring to this instance.
+     * instance's, and is zero if there is none. If this instance ranks last because its work has failed, it takes the
+     * longest delay, provided that a standby has not failed. That standby may not know of the failure yet, and may
+     * still be deferring to this instance.
      */
     private Duration delayByRank(long now) {
         var known = polled;
         var interval = timing.renewInterval();
         var own = advertisement.rank();
-        var ranks = new TreeSet<>(Rank.order(interval));
+        var ranks = new TreeSet<>(Rank.order(interval)); // From the worst to the best.
         known.peers().standbys().values().forEach(rank -> ranks.add(rank.after(Duration.ofNanos(now - known.at()))));
         var better = ranks.tailSet(own, false);
         if (better.isEmpty()) {
@@ -124,7 +128,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         return FIRST_DELAY.plus(DELAY_STEP.multipliedBy(steps));
     }
 
-    private Optional<Deadline> endOfWait(Outage recent) {
+    private Optional<Deadline> resumeDeadline(Outage recent) {
         return recent.recoveredAt().map(at -> Deadline.after(timing.resumeWindow(recent.outranked()), at));
     }
 
@@ -152,15 +156,15 @@ public final class BidPrecedence implements TransitionListener, PollListener {
             case Event.ReleaseNotified(boolean reservedForSelf, var _) -> isSuccessor |= reservedForSelf;
             case Event _ -> {}
         }
-        if (Deadline.isDue(outage.flatMap(this::endOfWait), now)) {
-            outage = Optional.empty();
+        if (Deadline.isDue(outage.flatMap(this::resumeDeadline), now)) {
+            outage = Optional.empty(); // The previous leader has had its time to resume.
         }
         if (step.role() instanceof Role.Leader) {
             onLeader(new Deadline(now));
             outage = Optional.empty();
         } else if (Deadline.isDue(wakeAt(step.role(), now), now)) {
             isDeferring = false;
-            inbox.accept(new Event.ReleaseNotified()); // The wait is over, so trigger the bid.
+            inbox.accept(new Event.ReleaseNotified()); // The wait is over, and this event makes a standby bid.
         }
     }
 
@@ -170,9 +174,9 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         isSuccessor = false;
     }
 
+    /** Begins an outage if there may be a leader to interrupt, or marks the current outage as not recovered. */
     private void onFailure(long now) {
-        boolean hadLeader = Deadline.isPending(leaderKnownUntil, now);
-        if (outage.isPresent() || hadLeader) {
+        if (outage.isPresent() || Deadline.isPending(leaderKnownUntil, now)) {
             boolean outranked =
                     outage.map(Outage::outranked).orElse(delayByRank(now).isPositive());
             outage = Optional.of(new Outage(outranked, Optional.empty()));

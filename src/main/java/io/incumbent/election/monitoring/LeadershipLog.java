@@ -130,7 +130,7 @@ public final class LeadershipLog implements TransitionListener {
                     .with("at", before.getClass().getSimpleName())
                     .with("event", LogText.detail(event.toString())));
         }
-        var record = after.verifiedRecord(now);
+        var record = after.verifiedRecord(now); // Empty unless this instance may act as the leader.
         if (!record.equals(activeLeadership)) {
             activeLeadership.ifPresent(previous -> recordLost(previous, after, now));
             record.ifPresent(current -> recordGained(current, before, after, now));

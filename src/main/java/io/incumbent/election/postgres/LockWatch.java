@@ -22,9 +22,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Runs the {@link LockInspector} on every instance, so that a lost host's transactions have ended by the time that its
- * term expires. A host can be lost just before a renewal, which leaves {@code ttl - renew-interval} for noticing a
- * transaction and for waiting out its limit.
+ * Runs the {@link LockInspector} on every instance. A transaction of a lost host keeps its locks and could delay the
+ * failover, so it must be terminated before the host's term expires. The {@link #timeBudget} for that has to cover one
+ * inspection interval, to notice the transaction, and then the limit for which the transaction may stall.
  */
 @Singleton
 public final class LockWatch {
@@ -63,18 +63,18 @@ public final class LockWatch {
         this.loop = loops.create("lock-watch", Loop.Work.CALLS_STORES);
     }
 
-    /** Returns the renew interval, or less if the fence limit would otherwise end after the term. */
+    /** Returns the time between inspections: the renew interval, or less if the fence limit leaves less time. */
     static Duration interval(Timing timing, Duration fenceLimit) {
         var spare = timeBudget(timing).minus(fenceLimit);
         return Durations.max(Durations.min(spare, timing.renewInterval()), LockInspector.SHORT_INTERVAL);
     }
 
-    /** Returns the limit for unfenced writes, which is as long as the failover time allows. */
+    /** Returns how long an unfenced write may stall: the rest of the budget, but at least the fence limit. */
     static Duration writeLimit(Timing timing, Duration fenceLimit) {
         return Durations.max(timeBudget(timing).minus(interval(timing, fenceLimit)), fenceLimit);
     }
 
-    /** Returns the time within which a lost host's transaction must end, so that it does not delay the failover. */
+    /** In the worst case, a host is lost just before a renewal, when one renew interval of its TTL has passed. */
     private static Duration timeBudget(Timing timing) {
         return timing.ttl().minus(timing.renewInterval()).minus(Timing.TAKEOVER_ALLOWANCE);
     }

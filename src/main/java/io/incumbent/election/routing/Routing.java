@@ -40,7 +40,7 @@ public class Routing {
         var routingWriters = configured.map(Clients::writers).orElse(List.of());
         var meters = new RoutingMeters(registry, leadership, routingWriters);
         for (var writer : routingWriters) {
-            // Only the first loop records Events, so that each change is recorded once.
+            // Only the first loop records Kubernetes Events, so that each change is recorded once.
             boolean isFirst = routingLoops.isEmpty();
             routingLoops.add(new RoutingLoop(
                     leadership,

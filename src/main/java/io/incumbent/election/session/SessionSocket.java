@@ -105,7 +105,7 @@ public final class SessionSocket {
             }
         } catch (IOException | RuntimeException e) {
             LOG.error(LogMessage.of("cannot serve a connection to the session socket"), e);
-            // If the process is out of file descriptors, the socket stays ready.
+            // If the process is out of file descriptors, the socket stays ready, and this thread would spin.
             LockSupport.parkNanos(ACCEPT_RETRY_DELAY.toNanos());
         }
     }
@@ -117,7 +117,8 @@ public final class SessionSocket {
         }
         var channel = accepted.get();
         var client = new Client(channel);
-        boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS; // Client.close() decrements the count.
+        // Even a rejected connection is counted, because Client.close() always decrements the count.
+        boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS;
         channel.configureBlocking(false);
         if (isFull && !dropSilentClient()) {
             client.send(new Response.Rejected("this instance already has " + MAX_SESSIONS + " sessions").line());
@@ -135,12 +136,12 @@ public final class SessionSocket {
                 .map(SelectionKey::attachment)
                 .filter(Client.class::isInstance)
                 .map(Client.class::cast)
-                .filter(client -> client.silent)
+                .filter(client -> client.evictable)
                 .min(Comparator.comparingLong(client -> client.id));
         if (oldest.isEmpty()) {
             return false;
         }
-        oldest.get().silent = false; // The drop may be asynchronous, so do not choose this client again.
+        oldest.get().evictable = false; // The drop may be asynchronous, so do not choose this client again.
         sessions.drop(oldest.get().id);
         return true;
     }
@@ -150,7 +151,7 @@ public final class SessionSocket {
         private final SocketChannel channel;
         private final ByteBuffer input = ByteBuffer.allocate(MAX_LINE_BYTES);
         private long id;
-        private boolean silent = true;
+        private boolean evictable = true; // Until the client sends a request or is chosen for eviction.
 
         Client(SocketChannel channel) {
             this.channel = channel;
@@ -163,7 +164,7 @@ public final class SessionSocket {
             } catch (ClosedChannelException _) {
                 return; // The instance has closed the connection.
             } catch (SocketException _) {
-                count = -1; // The kernel reports a reset if the client closes its end before it has read everything.
+                count = -1; // A reset counts as the end of the input: the client has closed with data left unread.
             } catch (IOException _) {
                 sessions.drop(id);
                 return;
@@ -179,7 +180,7 @@ public final class SessionSocket {
             int start = 0;
             for (int i = 0; i < input.position(); i++) {
                 if (input.get(i) == '\n') {
-                    silent = false;
+                    evictable = false;
                     sessions.onLine(id, new String(input.array(), start, i - start, StandardCharsets.US_ASCII));
                     start = i + 1;
                 }
@@ -187,13 +188,14 @@ public final class SessionSocket {
             input.flip().position(start).compact();
             if (!input.hasRemaining()) {
                 input.clear();
-                sessions.onLine(id, ""); // No request is this long, so reject it like any other invalid line.
+                sessions.onLine(id, ""); // The line is too long. An empty one is invalid too, and gets rejected.
             }
         }
 
         /**
-         * A write fails if the client has closed its end. This method then returns true, so that the next read reports
-         * a close by the client. Unlike a drop by the instance, that proves that the client's work has ended.
+         * Returns false only if the socket's buffer is full, which makes the instance drop the connection. A write that
+         * fails because the client has closed its end returns true instead, so that the next read reports a close by
+         * the client. Unlike a drop, such a close proves that the client's work has ended.
          */
         @Override
         public boolean send(String line) {

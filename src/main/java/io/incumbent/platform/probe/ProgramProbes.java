@@ -23,7 +23,7 @@ public record ProgramProbes(
     }
 
     /** A probe is logged under the name of its option, because the value may contain a secret. */
-    private record Option(String name, Duration initialDelay, Probe probe) implements Probe {
+    private record NamedProbe(String name, Duration initialDelay, Probe probe) implements Probe {
 
         @Override
         public Result run() throws InterruptedException {
@@ -38,12 +38,12 @@ public record ProgramProbes(
 
     public Map<Kind, Probe> create(Duration defaultTimeout) {
         var probes = new EnumMap<Kind, Probe>(Kind.class);
-        healthCommand.ifPresent(command ->
-                probes.put(Kind.LIVENESS, new Option("--health-cmd", Duration.ZERO, inShell(command, defaultTimeout))));
+        healthCommand.ifPresent(command -> probes.put(
+                Kind.LIVENESS, new NamedProbe("--health-cmd", Duration.ZERO, inShell(command, defaultTimeout))));
         definitions.forEach((kind, json) -> {
             var definition = ContainerProbe.parse(json);
             var probe = create(definition.handler(), definition.timeout().orElse(defaultTimeout));
-            probes.put(kind, new Option(ContainerProbe.optionName(kind), definition.initialDelay(), probe));
+            probes.put(kind, new NamedProbe(ContainerProbe.optionName(kind), definition.initialDelay(), probe));
         });
         return probes;
     }
@@ -59,7 +59,7 @@ public record ProgramProbes(
         };
     }
 
-    /** As an argument, the command would be encoded in the host's locale, which may be unable to represent it. */
+    /** Passes the command on standard input, because the host's locale may be unable to encode it as an argument. */
     private Probe inShell(String command, Duration timeout) {
         var script = "eval '" + command.replace("'", "'\\''") + "' </dev/null\n";
         return () -> commands.run(List.of("/bin/sh"), script, timeout);

@@ -30,9 +30,9 @@ public class LocalWakeup {
     }
 
     /**
-     * Reports signals that are blocked behind earlier ones with the same ordering key. A claim for each of them would
-     * find nothing and delay the key's next delivery, so they share one delayed notification. It is still needed,
-     * because the earlier signals may have finished without seeing them.
+     * Reports new signals that wait behind earlier ones with the same ordering key. Notifying for each of them would
+     * cause claims that find nothing and delay the key's next delivery, so they share one delayed notification. That
+     * one is needed because the earlier signals may have finished before the new ones became visible.
      */
     public void notifySignalsBlocked() {
         if (delayedCallPending.compareAndSet(false, true)) {

@@ -34,7 +34,7 @@ class ClientOptions implements RedisOptionsCustomizer {
         var network = clientOptions.getNetClientOptions();
         int seconds = network.getReadIdleTimeout();
         int minSeconds = Math.toIntExact(timing.renewInterval().multipliedBy(3).toSeconds());
-        network.setReadIdleTimeout(seconds == 0 ? 0 : Math.max(seconds, minSeconds));
+        network.setReadIdleTimeout(seconds == 0 ? 0 : Math.max(seconds, minSeconds)); // 0 disables the timeout.
         options = clientOptions;
     }
 
@@ -44,11 +44,11 @@ class ClientOptions implements RedisOptionsCustomizer {
     }
 
     static Redis createClient(Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
-        var servers = singleServer(vertx, options, credentials);
+        var clients = standaloneFactory(vertx, options, credentials);
         return switch (options.getType()) {
-            case CLUSTER -> new ClusterClient(vertx, options, servers);
+            case CLUSTER -> new ClusterClient(vertx, options, clients);
             case SENTINEL ->
-                new SentinelClient(vertx, options, sentinelWithRedisCredentials(vertx, options, credentials), servers);
+                new SentinelClient(vertx, options, sentinelWithRedisCredentials(vertx, options, credentials), clients);
             case STANDALONE, REPLICATION -> new ReconnectingClient(vertx, options, credentials);
         };
     }
@@ -64,23 +64,23 @@ class ClientOptions implements RedisOptionsCustomizer {
         return new SentinelClient(
                 vertx,
                 options,
-                singleServer(vertx, options, sentinel).compose(SentinelAddress::withoutCredentials),
-                singleServer(vertx, options, redis));
+                standaloneFactory(vertx, options, sentinel).compose(SentinelAddress::withoutCredentials),
+                standaloneFactory(vertx, options, redis));
     }
 
-    /** Existing configurations rely on a Sentinel on a Unix socket receiving only the password from the settings. */
+    /** For compatibility, a Sentinel on a Unix socket gets only the password from the settings, and no username. */
     private static Function<SentinelAddress, Redis> sentinelWithRedisCredentials(
             Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
-        var tcp = singleServer(vertx, options, credentials);
+        var tcp = standaloneFactory(vertx, options, credentials);
         Supplier<RedisCredentials> passwordOnly =
                 () -> RedisCredentials.ofPassword(credentials.get().password());
-        var unix = singleServer(vertx, options, passwordOnly);
+        var unix = standaloneFactory(vertx, options, passwordOnly);
         return address -> address.isUnixSocket()
                 ? unix.apply(address.withoutCredentials())
                 : tcp.apply(address.withCredentials());
     }
 
-    private static Function<String, Redis> singleServer(
+    private static Function<String, Redis> standaloneFactory(
             Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
         return address -> new ReconnectingClient(
                 vertx,

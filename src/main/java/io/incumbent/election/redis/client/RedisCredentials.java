@@ -70,6 +70,7 @@ record RedisCredentials(String username, String password) {
         if (address.startsWith("unix:") || address.matches(HAS_PASSWORD_PARAMETER)) {
             return address + (address.contains("?") ? "&" : "?") + "user=" + encode(username);
         }
+        // The form user:password@host needs both parts, so add the password too unless the address has its own.
         return address.matches(HAS_ONLY_PASSWORD)
                 ? address.replaceFirst("://", "://" + encode(username))
                 : address.replaceFirst("://([^/?#]*@)?", "://" + encode(username) + ":" + encode(password) + "@");

@@ -36,7 +36,7 @@ public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
         @Override
         public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
             var value = context.proceed(name);
-            var marked = context.proceed(TextFile.BYTE_ORDER_MARK + name);
+            var marked = context.proceed(TextFile.BYTE_ORDER_MARK + name); // The key may be the first in its file.
             if (marked != null
                     && isFromFile(marked)
                     && (value == null || marked.getSourceOrdinal() > value.getSourceOrdinal())) {

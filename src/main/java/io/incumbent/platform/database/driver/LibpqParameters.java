@@ -37,7 +37,7 @@ final class LibpqParameters {
         requireHostVerificationForSystemCas();
     }
 
-    /** Returns whether a parameter is passed to the driver as arbitrary text. */
+    /** Returns whether the driver has a property for the parameter, which may have libpq's name or the driver's. */
     static boolean isDriverProperty(String name) {
         return PGProperty.forName(driverName(name)) != null;
     }
@@ -91,12 +91,12 @@ final class LibpqParameters {
                 }
             }
             case "sslcompression", "sslsni", "uselibpqcompat" -> ignored.add(name);
-            default -> passToDriver(driverName(name), value);
+            default -> passIfKnown(driverName(name), value);
         }
     }
 
-    private void passToDriver(String name, String value) {
-        boolean isKnown = PGProperty.forName(name) != null;
+    private void passIfKnown(String name, String value) {
+        boolean isKnown = isDriverProperty(name);
         boolean mayAffectTls = name.toLowerCase(Locale.ROOT).matches(".*(ssl|tls).*");
         if (UNSUPPORTED.contains(name) || (!isKnown && mayAffectTls)) {
             throw new IllegalArgumentException("the parameter " + name

@@ -111,14 +111,14 @@ public final class PostgresUri {
 
     /**
      * Returns the position of the {@code @} that ends the credentials, or -1. As in libpq, they can contain a question
-     * mark but no slash. Unlike in libpq, they can also contain an {@code @}.
+     * mark but no slash. Unlike in libpq, they can also contain an {@code @}, so the last one before the query counts.
      */
     private static int endOfCredentials(String text) {
         var beforePath = text.split("/", 2)[0];
         int first = beforePath.indexOf('@');
         if (first < 0
                 || QUERY_BEFORE_AT_SIGN.matcher(beforePath.substring(0, first)).matches()) {
-            return -1;
+            return -1; // There is no @, or the first one is in the value of a parameter.
         }
         int query = beforePath.indexOf('?', first);
         return beforePath.lastIndexOf('@', query < 0 ? beforePath.length() : query);
@@ -204,9 +204,9 @@ public final class PostgresUri {
                 throw socketsNotSupported();
             }
             var listedPort = ports.size() == 1 ? ports.getFirst() : ports.get(i);
-            // The order of precedence is the port parameter, the host's own port, and a port in the authority.
-            boolean hasOwnPort = portParameter.isEmpty() && !address.port().isEmpty();
-            var port = hasOwnPort || listedPort.isEmpty() ? address.port() : listedPort;
+            // The order of precedence is the port parameter, the port next to the host, and the authority's port.
+            boolean ownPortWins = portParameter.isEmpty() && !address.port().isEmpty();
+            var port = ownPortWins || listedPort.isEmpty() ? address.port() : listedPort;
             addresses.add(address.host() + portSuffix(port));
         }
         return String.join(",", addresses);
@@ -214,11 +214,12 @@ public final class PostgresUri {
 
     /** Returns one port for all hosts, or one for each host. A port is empty if it is not specified. */
     private static List<String> ports(List<Address> inAuthority, String portParameter, int hostCount) {
+        // The authority's ports are unusable if the host parameter lists a different number of hosts.
         boolean authorityFits = inAuthority.size() == 1 || inAuthority.size() == hostCount;
         if (portParameter.isEmpty() && authorityFits) {
             return inAuthority.stream().map(Address::port).toList();
         }
-        var ports = List.of(portParameter.split(",", -1));
+        var ports = List.of(portParameter.split(",", -1)); // Without the parameter, this is one empty port.
         if (ports.size() != 1 && ports.size() != hostCount) {
             throw new IllegalArgumentException("the port parameter must have one port, or one port for each host");
         }

@@ -41,9 +41,9 @@ final class SchemaLock {
     private SchemaLock() {}
 
     /**
-     * Makes the connection send each statement as a single message. PostgreSQL's idle timeouts run until the first
-     * message of a request is complete, so they then cover a host that is lost at any byte. This matters because the
-     * instances cannot terminate a migration that runs under the owner's role.
+     * Makes the connection send each statement as a single message. PostgreSQL stops its idle timeouts once the first
+     * message of a request is complete, so a host that is lost between two messages would keep the lock. The other
+     * instances could not terminate its session either, if the migration runs under the schema owner's role.
      *
      * <p>While this is enabled, statements that are sent together in autocommit mode do not form one transaction.
      */
@@ -62,7 +62,7 @@ final class SchemaLock {
         connection.unwrap(BaseConnection.class).setPrepareThreshold(0);
     }
 
-    /** Shortens the idle timeout of the transactions that lock tables, because they block running instances. */
+    /** Shortens the idle timeout before migrating, because a stalled migration blocks instances with its locks. */
     static void limitStalls(Connection connection, Duration limit) throws SQLException {
         Sql.execute(
                 connection,
@@ -76,7 +76,7 @@ final class SchemaLock {
         Sql.execute(connection, "SET default_transaction_isolation = 'read committed'");
         setTimeouts(connection, config, lockTimeout, /* local= */ false);
         try {
-            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, false);
+            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local= */ false);
         } catch (SQLException _) {
             // Not every server supports this setting. If the connection was lost, the next statement reports it.
         }
@@ -89,9 +89,9 @@ final class SchemaLock {
         setTimeouts(connection, config, lockTimeout, /* local= */ true);
         var savepoint = connection.setSavepoint();
         try {
-            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, true);
+            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local= */ true);
         } catch (SQLException _) {
-            connection.rollback(savepoint);
+            connection.rollback(savepoint); // Not every server supports this setting.
         }
         connection.releaseSavepoint(savepoint);
     }

@@ -20,9 +20,9 @@ import java.util.function.LongToDoubleFunction;
  * Admission control for the deliveries to one target. A delivery is admitted only if the concurrency limit has not been
  * reached and neither the target nor the signal's tenant is paused.
  *
- * <p>Retries are limited to half of the concurrency slots while first attempts are waiting, and to three quarters
- * otherwise. A delivery holds its slot until the target responds, so without this limit, slow retries could starve new
- * signals.
+ * <p>Retries are limited to half of the concurrency slots while first attempts are waiting, which the caller applies
+ * as {@link Capacity#retryShare}, and to three quarters otherwise. A delivery holds its slot until the target responds,
+ * so without this limit, slow retries could starve new signals.
  */
 final class DeliveryAdmission {
 
@@ -110,7 +110,7 @@ final class DeliveryAdmission {
         long now = ticker.nanos();
         var permit = delivery.permit();
         if (outcome instanceof Outcome.Requeued) {
-            limits.releasePermit(permit);
+            limits.releasePermit(permit); // The attempt does not count, so neither does its verdict.
         } else {
             switch (verdict) {
                 case Verdict.Healthy _ -> logBreakerChange(limits.recordSuccess(permit, now), outcome, now);
@@ -126,7 +126,7 @@ final class DeliveryAdmission {
     /** Handles a throttling response. If only one tenant is throttled, deliveries for the other tenants continue. */
     private void handleThrottling(Admission.Admitted delivery, Duration retryAfter, Outcome outcome, long now) {
         var tenant = tenantHolds.findTenant(delivery.signal());
-        tenant.ifPresent(throttledTenant -> tenantHolds.hold(throttledTenant, retryAfter, now));
+        tenant.ifPresent(it -> tenantHolds.hold(it, retryAfter, now));
         if (tenant.isPresent() && tenantHolds.heldCount(now) < MIN_TENANTS_FOR_TARGET_THROTTLING) {
             limits.recordInconclusive(delivery.permit(), now);
             return;
@@ -183,8 +183,8 @@ final class DeliveryAdmission {
         int total = limits.availablePermits(maxInFlight - inFlight, now);
         int retries = Math.min(total, limits.availableRetryPermits(maxRetriesInFlight - retriesInFlight, now));
         int halfOfSlots = Math.max(1, maxInFlight / 2);
-        int share = limits.isProbing() ? 0 : Math.clamp(halfOfSlots - retriesInFlight, 0, retries);
-        return new Capacity(total, retries, share, limits.isProbing());
+        int retryShare = limits.isProbing() ? 0 : Math.clamp(halfOfSlots - retriesInFlight, 0, retries);
+        return new Capacity(total, retries, retryShare, limits.isProbing());
     }
 
     /** See {@link DeliveryHandler#timeUntilCapacity()}. */

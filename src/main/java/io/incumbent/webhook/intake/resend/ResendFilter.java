@@ -18,8 +18,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Decides which requests become signals if their provider resends webhooks and sends no event ID. Every such request is
- * recorded, and becomes a signal only if the identical requests around it amount to more events than there are signals.
+ * Detects duplicates from providers that resend webhooks without an event ID. Every such request is recorded, and
+ * {@link ResendMatcher} groups identical ones into events. A request becomes a signal only if an event still lacks one.
  * Identical signals are interchangeable, so the n-th signal stands for the n-th event, whichever request stored it.
  */
 @Singleton
@@ -31,7 +31,7 @@ public class ResendFilter {
      * The decisions for a batch.
      *
      * @param duplicates maps the ID of each row that must not be inserted to the ID of its signal
-     * @param earlierArrivals the signals whose event arrived before their current time of arrival
+     * @param earlierArrivals the signals whose time of arrival must be moved back to their event's first request
      */
     public record Result(Map<UUID, UUID> duplicates, List<SignalArrival> earlierArrivals) {}
 
@@ -53,7 +53,7 @@ public class ResendFilter {
             return result;
         }
         table.recordAndLock(connection, rows);
-        var confirmedHere = confirmations.pending();
+        var confirmedHere = confirmations.pending(); // Read before the table, so that no confirmation is missed.
         var span = rows.stream()
                 .map(row -> scheduleOf(row).maxSpan())
                 .max(Comparator.naturalOrder())
@@ -61,15 +61,15 @@ public class ResendFilter {
         var requestsByBody = table.findRelated(connection, rows, span, MAX_RELATED_REQUESTS);
         var rowsByBody = rows.stream().collect(Collectors.groupingBy(Body::of));
         for (var identical : rowsByBody.values()) {
-            var schedule = scheduleOf(identical.getFirst());
-            var related = requestsByBody.getOrDefault(Body.of(identical.getFirst()), List.of());
+            var first = identical.getFirst();
+            var related = requestsByBody.getOrDefault(Body.of(first), List.of());
             if (related.size() < MAX_RELATED_REQUESTS) {
                 var requests = related.stream()
                         .map(request -> new ResendMatcher.Request(
                                 request.arrivedAt().toEpochMilli(),
                                 request.confirmed() || confirmedHere.contains(request.key())))
                         .toList();
-                decide(identical, related, new ResendMatcher(schedule).match(requests), result);
+                decide(identical, related, new ResendMatcher(scheduleOf(first)).match(requests), result);
             }
         }
         var newSignals = rows.stream()
@@ -114,7 +114,7 @@ public class ResendFilter {
         }
 
         for (var row : duplicates) {
-            var ownSignal = signalByRequest.get(keyOf(row));
+            var ownSignal = signalByRequest.get(keyOf(row)); // Set if a copy of this very request became a signal.
             var event = eventByRequest.get(keyOf(row));
             if (ownSignal != null) {
                 result.duplicates().put(row.id(), ownSignal.id());

@@ -70,7 +70,8 @@ public record Source(
 
     /**
      * Returns the scheme for the WWW-Authenticate header, or empty if the source does not use the Authorization header.
-     * Some clients send their credentials only after they have received this header.
+     * Some clients send their credentials only after they have received this header. A secret of the form
+     * {@code user:password} stands for Basic credentials.
      */
     public Optional<String> wwwAuthenticateScheme() {
         return token().filter(token -> token.usesHeader("Authorization"))
@@ -81,9 +82,7 @@ public record Source(
         return authentication.orElse(null) instanceof AuthMethod.Token token ? Optional.of(token) : Optional.empty();
     }
 
-    /**
-     * Returns the request headers that are stored with the signal. A header that carries the secret is never stored.
-     */
+    /** Returns the request headers to store with the signal. A header that carries the secret is never stored. */
     public StoredHeaders headersToStore(List<Map.Entry<String, String>> requestHeaders) {
         return StoredHeaders.of(requestHeaders.stream()
                 .filter(header -> shouldStore(header.getKey().toLowerCase(Locale.ROOT)))
