@@ -22,12 +22,12 @@ import java.util.Set;
 final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     /**
-     * How long a connection must have been idle before the proxy closes it. A busy client sends another request sooner,
-     * and is then told to close, which cannot fail a request. Other proxies close their idle connections sooner, too.
+     * How long an unwanted connection must be idle before it is closed. Closing could fail a request that is on its
+     * way, but a busy client sends one sooner and is told to close in the response. Other proxies close sooner, too.
      */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
-    /** The proxy cannot tell a half-close from a client that has left, and some applications ignore both. */
+    /** The idle limit after a half-close. The client may be waiting or gone, and some applications ignore it. */
     private static final Duration HALF_CLOSED_IDLE_TIME = Duration.ofMinutes(1);
 
     /** How long a Service or load balancer may keep sending new connections to a former leader. */
@@ -104,6 +104,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Returns whether every connection must close after its next response. */
     boolean isShedding() {
         return stopping || open.size() > limits.requests();
     }

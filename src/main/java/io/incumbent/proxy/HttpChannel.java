@@ -14,8 +14,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One socket, to either side. Everything that one read produces is written to the other side as one buffer, and nothing
- * more is read until the kernel has accepted it. The memory therefore does not depend on the size of chunks or frames.
+ * A socket to a client or an upstream. All that one read produces is written to the other socket as one buffer, and
+ * reading pauses until the kernel has accepted it. Memory use therefore does not depend on chunk or frame sizes.
  */
 final class HttpChannel extends ChannelDuplexHandler {
 
@@ -117,7 +117,7 @@ final class HttpChannel extends ChannelDuplexHandler {
             buffers.onSendBlocked(System.nanoTime());
         }
         if (!written.isSuccess()) {
-            unsentBytes = size; // The write is either pending or has failed.
+            unsentBytes = size; // The write is pending or has failed. The listener handles both cases.
             var _ = written.addListener(_ -> onWriteFinished(written));
         }
     }
@@ -126,8 +126,8 @@ final class HttpChannel extends ChannelDuplexHandler {
         unsentBytes = 0;
         if (!written.isSuccess()) {
             broken = true;
-            // The failed write has consumed the socket's error, so a read will not report the reset. EPIPE means that
-            // the peer closed in an orderly way first, so no input was lost.
+            // A failed write consumes the socket's error, so no read will report a reset, and it must be recorded here.
+            // "Broken pipe" (EPIPE) is no reset: the peer closed in an orderly way first, so no input was lost.
             reset |= !Causes.anyMatch(written.cause(), it -> Causes.message(it).contains("Broken pipe"));
         }
         onChange.run();
@@ -142,7 +142,7 @@ final class HttpChannel extends ChannelDuplexHandler {
     void switchProtocols() {
         reader.expect(MessageReader.Format.OPAQUE);
         if (!broken) {
-            socket.pipeline().removeLast();
+            socket.pipeline().removeLast(); // Removes the HTTP encoder.
         }
     }
 

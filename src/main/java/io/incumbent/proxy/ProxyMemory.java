@@ -14,7 +14,7 @@ final class ProxyMemory extends DefaultMaxMessagesRecvByteBufAllocator {
     private long used;
 
     ProxyMemory(Limits limits) {
-        super(1);
+        super(/* maxMessagesPerRead= */ 1);
         this.limit = limits.memoryBytes();
         this.socketBuffers = new SocketBuffers(limits);
     }
@@ -27,12 +27,12 @@ final class ProxyMemory extends DefaultMaxMessagesRecvByteBufAllocator {
         used += bytes;
     }
 
-    /** Returns how much of a waiting request to read. The proxy sees that a client has left only after all its data. */
+    /** Returns how many bytes of a waiting request to buffer. A disconnect is seen only once all data has been read. */
     int readAhead() {
         return isPlentiful() ? 2 * LARGE_READ : SMALL_READ;
     }
 
-    /** Returns whether a new request of this size would risk the eviction of one that has already been accepted. */
+    /** Returns whether a new request of this size could evict an accepted one. Small requests are exempt. */
     boolean isTooLowFor(long bytes) {
         return used > limit / 4 * 3 && bytes > 2 * SMALL_READ;
     }

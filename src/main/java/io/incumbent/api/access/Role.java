@@ -3,6 +3,7 @@ package io.incumbent.api.access;
 import io.quarkus.security.identity.SecurityIdentity;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -21,10 +22,7 @@ enum Role {
 
     /** Returns the IDs of this role and of all lower roles. */
     Set<String> includedIds() {
-        return Arrays.stream(values())
-                .filter(role -> role.compareTo(this) <= 0)
-                .map(Role::id)
-                .collect(Collectors.toSet());
+        return EnumSet.range(VIEWER, this).stream().map(Role::id).collect(Collectors.toSet());
     }
 
     /** Returns the highest role of an identity, or empty if it has none. */

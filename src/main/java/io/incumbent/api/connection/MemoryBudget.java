@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Limits the memory for all connections. The server limits only their number and the size of each request, and short
- * headers take 40 times their size once they are parsed. When the budget is exceeded, the connections that use the most
- * are closed, so that ordinary requests keep working. This class is thread-safe.
+ * Limits the total memory of all connections. The HTTP server's own limits, on the number of connections and the size
+ * of each request, do not suffice, because short headers take 40 times their size once parsed. Over the budget, the
+ * connections that use the most are closed, so that ordinary requests keep working. This class is thread-safe.
  */
 final class MemoryBudget {
 
@@ -36,10 +36,10 @@ final class MemoryBudget {
 
     /** Records how much memory a connection uses now. */
     void update(Channel connection, long bytes) {
-        replaceAndFindExcess(connection, bytes).forEach(evict);
+        updateAndRemoveExcess(connection, bytes).forEach(evict);
     }
 
-    private synchronized List<Channel> replaceAndFindExcess(Channel connection, long bytes) {
+    private synchronized List<Channel> updateAndRemoveExcess(Channel connection, long bytes) {
         var previous = bytesByConnection.remove(connection);
         if (previous == null) {
             return List.of(); // The connection has already been closed or evicted.
@@ -54,7 +54,7 @@ final class MemoryBudget {
         return excess;
     }
 
-    /** Among connections of a similar size, the one that has waited longest goes first, so that new requests get in. */
+    /** Of the connections over half the size of the largest, picks the longest idle, so that new requests get in. */
     private Channel chooseConnectionToClose() {
         long largest = Collections.max(bytesByConnection.values());
         return bytesByConnection.entrySet().stream()

@@ -22,7 +22,7 @@ record GroupChecks(InstanceIdentity identity, Timing timing) {
     private static final String INSTANCES = "group.instances";
     private static final String SETTINGS = "group.settings";
 
-    /** An instance that has stopped gracefully is listed as draining until its heartbeat becomes stale. */
+    /** Skips draining standbys, because a stopped instance stays listed as draining until its heartbeat is stale. */
     private static final String SELECT_RUNNING = """
             SELECT group_name, instance, version,
                    (1000 * extract(epoch FROM ttl))::bigint AS ttl,
@@ -90,8 +90,7 @@ record GroupChecks(InstanceIdentity identity, Timing timing) {
     }
 
     private Result emptyGroup(List<Instance> others) {
-
-        // Groups may share a database, so other groups do not show that this group's name is wrong.
+        // Other groups may indicate a misspelled group name. This is only a hint, because groups may share a database.
         var hint = others.isEmpty() ? "" : " These other groups have instances: " + join(others, Instance::group) + ".";
         return Result.ok(INSTANCES, "No instance is running in group " + identity.group() + "." + hint);
     }

@@ -48,7 +48,6 @@ public final class CommandTree {
 
     private CommandTree() {}
 
-    /** Builds the tree with all commands. */
     public static CommandLine complete() {
         return of(List.of(Command.values()));
     }

@@ -44,13 +44,14 @@ record ConsentMachine(Timing timing) {
         var state = decideReply(observe(before, event, context), context);
         state = state.withPromise(state.promisedUntil().filter(until -> !until.hasPassed(now)));
         var calls = new ArrayList<Call>();
-        // If the lease is suddenly free, a release may have ended the promise, and the election is waiting for that.
+        // If this event shows that the lease has become free early, the leader may have released it. A release ends the
+        // promise that keeps this instance from bidding, so check the mailbox for one immediately.
         boolean mayBeReleased = state.promisedUntil().isPresent()
                 && !before.reads().leaseExpiry().hasPassed(now)
                 && state.reads().leaseExpiry().hasPassed(now);
         boolean hasNewReply = !state.reply().equals(before.reply());
         if (hasNewReply || mayBeReleased || Deadline.isDue(nextRead(state, context), now)) {
-            // The reply is repeated, because Redis may have lost it.
+            // While a request is open, every read also writes the reply again, because Redis may have lost it.
             calls.add(new ReadMailbox(state.open(now).isPresent() ? state.reply() : Optional.empty()));
             state = state.withReads(state.reads().afterRead(hasNewReply, now));
         }
@@ -68,7 +69,8 @@ record ConsentMachine(Timing timing) {
 
     private ConsentState observe(ConsentState before, Event event, Context context) {
         long now = context.now();
-        // An unverified term had no leader, and PostgreSQL may lose it while the leader of a lower term continues.
+        // This instance's own term counts toward the highest term only once it is the verified leader. PostgreSQL may
+        // lose a term that was only claimed, and the leader of a lower term then continues and needs consent.
         var ownTerm =
                 context.role() instanceof Role.Leader leader ? leader.record().term() : Term.NONE;
         var state = before.withReads(before.reads().after(event, now)).withHighestTerm(ownTerm);
@@ -85,12 +87,16 @@ record ConsentMachine(Timing timing) {
         };
     }
 
-    /** A missing request or lease ends no promise, because the leader may still be using another Redis primary. */
+    /**
+     * Records the leader's request or its release. Only a release ends a promise early. A missing request or lease does
+     * not, because the leader may still be using another Redis primary.
+     */
     private static ConsentState onMailbox(ConsentState state, ConsentMailbox mailbox, Context context) {
         var previous = state.received().map(Received::request);
         if (previous.filter(it -> mailbox.showsReleaseOf(it.bid())).isPresent()) {
             return state.withReceived(Optional.empty()).withPromise(Optional.empty());
         }
+        // Ignore this instance's own request, and a request whose term has been superseded.
         var request = mailbox.request()
                 .filter(it -> !it.bid().instance().equals(context.role().bid().instance()))
                 .filter(it -> !state.highestTerm().isGreaterThan(it.term()));
@@ -116,7 +122,10 @@ record ConsentMachine(Timing timing) {
                 .orElse(commits));
     }
 
-    /** A veto does not end an earlier promise, and is withdrawn if this instance can no longer take over. */
+    /**
+     * Replies to the open request with a veto, with consent and a promise not to bid, or not at all. A veto does not
+     * end an earlier promise, and is withdrawn if this instance can no longer take over.
+     */
     private ConsentState decideReply(ConsentState state, Context context) {
         var received = state.open(context.now());
         if (received.isEmpty()) {
@@ -127,7 +136,7 @@ record ConsentMachine(Timing timing) {
         if (context.canTakeOver() && state.commits().justifiesVetoOf(request, timing)) {
             return state.withReply(new ConsentReply.Veto(self, request.bid(), request.firstNumber()));
         }
-        if (mayBecomeLeader(context.role(), request) || state.highestTerm().isGreaterThan(request.term())) {
+        if (competesWith(context.role(), request) || state.highestTerm().isGreaterThan(request.term())) {
             return state;
         }
         var until = received.get().expiresAt();
@@ -135,8 +144,8 @@ record ConsentMachine(Timing timing) {
                 .withPromise(Optional.of(state.promisedUntil().map(until::later).orElse(until)));
     }
 
-    /** A former leader may not have noticed yet that it was replaced, but it cannot renew a superseded term. */
-    private static boolean mayBecomeLeader(Role role, ConsentRequest request) {
+    /** A leader with a lower term than the request has been replaced. It cannot renew, so it may consent. */
+    private static boolean competesWith(Role role, ConsentRequest request) {
         return switch (role) {
             case Role.Candidate _ -> true;
             case Role.Leader leader ->

@@ -35,8 +35,9 @@ public final class FailingLeader implements TransitionListener, PollListener {
     private final Threads threads;
     private final Handover handover;
     private volatile boolean inProgress;
-
     private volatile boolean hasStandby;
+
+    // Only the election thread uses the following fields.
     private Optional<FailedTerm> attempted = Optional.empty();
     private Deadline retryAt = new Deadline(0);
 
@@ -54,7 +55,7 @@ public final class FailingLeader implements TransitionListener, PollListener {
         hasStandby = !poll.peers().standbys().isEmpty();
     }
 
-    /** Tries once after each failure, and again while a standby is available. */
+    /** Attempts a handover after each new failure, and retries every renew interval while a standby is available. */
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
         var failed = eligibility.work().current().failedTerm();
@@ -62,19 +63,19 @@ public final class FailingLeader implements TransitionListener, PollListener {
         if (failed.isEmpty() || !term.equals(failed.map(FailedTerm::term)) || inProgress) {
             return;
         }
-        boolean first = !failed.equals(attempted);
-        if (first || (hasStandby && retryAt.hasPassed(now))) {
+        boolean isNewFailure = !failed.equals(attempted);
+        if (isNewFailure || (hasStandby && retryAt.hasPassed(now))) {
             inProgress = true;
             attempted = failed;
             retryAt = Deadline.after(timing.renewInterval(), now);
             // The handover must not run on the election thread.
-            threads.schedule(Duration.ZERO, () -> handOver(failed.get(), first));
+            threads.schedule(Duration.ZERO, () -> handOver(failed.get(), isNewFailure));
         }
     }
 
-    private void handOver(FailedTerm failed, boolean first) {
+    private void handOver(FailedTerm failed, boolean isNewFailure) {
         var work = eligibility.work().current();
-        // The check of a program never decides whether a standby is eligible.
+        // This backoff makes a standby ineligible. It does not apply to a program, which is checked only on the leader.
         boolean backsOff = healthBackoff && failed.reason() == EndReason.UNHEALTHY && !work.checksProgram();
         var problem = describe(failed, work);
         handover.stepDown(StepDownRequest.failing(failed.term(), failed.reason()), reply -> {
@@ -85,7 +86,7 @@ public final class FailingLeader implements TransitionListener, PollListener {
                 if (backsOff) {
                     startBackoff();
                 }
-            } else if (first) {
+            } else if (isNewFailure) {
                 eligibility.work().apply(new WorkEvent.HandoverRejected(failed));
                 LOG.warn("keeping leadership although " + problem + ": "
                         + reply.failure().get());

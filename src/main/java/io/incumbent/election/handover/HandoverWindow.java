@@ -45,7 +45,8 @@ public final class HandoverWindow implements TransitionListener {
      * Returns whether the window is open. For a leader that stepped down in order to exit, it stays open until the
      * process exits, because the configured drain delay may be longer than {@link #ROUTING_DELAY}.
      *
-     * @param role the current role. It is published before this listener is notified, and covers the time in between.
+     * @param role the current role. The election publishes it before it calls {@link #onTransition}, so the role itself
+     *     must show a step-down for which the window has not been opened yet.
      */
     public boolean isOpen(Role role, long now) {
         return isPlannedStepDown(role)

@@ -27,6 +27,7 @@ final class LeadershipMeters {
         this.registry = registry;
         this.usesRedis = leaseStore == LeaseStoreType.REDIS;
         for (var store : usesRedis ? List.of("redis", "postgres") : List.of("postgres")) {
+            // Register the counters, so that they are exported as zero before the first renewal.
             List.of("granted", "refused", "unanswered").forEach(outcome -> countRenewals(store, outcome, 0));
             Gauge.builder(
                             "incumbent.beat.last.granted.timestamp",
@@ -59,7 +60,7 @@ final class LeadershipMeters {
             var store = usesRedis ? "redis" : "postgres";
             switch (response) {
                 case LeaseResponse.Granted _ when usesRedis -> recordGranted(store);
-                // PostgreSQL also holds the lease. Count only the term's grant, so that its failures stay visible.
+                // Without Redis, lease and term share one label, so counting this grant would hide a failing term.
                 case LeaseResponse.Granted _ -> {}
                 case LeaseResponse.Rejected _ -> countRenewals(store, "refused", 1);
                 case LeaseResponse.Failed _ -> countRenewals(store, "unanswered", 1);

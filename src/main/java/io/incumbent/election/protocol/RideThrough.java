@@ -23,14 +23,14 @@ public record RideThrough(Optional<KnownInstances> known, Deadline grantedTrust,
      * The leader needs a new grant of the lease before it can ask for consent.
      *
      * @param firstNumber see {@link ConsentRequest#firstNumber}
-     * @param usedTrust the trust deadline of a grant that cannot be used again. A new grant must end later.
+     * @param usedTrust the end of the lease validity that is already used up. The next request needs a later one.
      */
     public record AwaitingLease(long firstNumber, Deadline usedTrust, Deadline renewAt) implements Phase {}
 
     /**
      * The leader has asked for consent.
      *
-     * @param offeredTrust the validity period of the lease that Redis granted before the request was first sent
+     * @param offeredTrust the end of the lease validity when the request was first sent. Consent extends no further.
      * @param missing the known instances that had not consented at the latest read
      * @param vetoedBy an instance that had vetoed at the latest read
      */

@@ -67,7 +67,7 @@ public final class Sessions implements TermWork, TransitionListener {
     // Only tasks of the serial executor use the following fields, except that other threads read the state.
     private final SessionExecutor sessionExecutor;
     private final List<Runnable> awaitingStop = new ArrayList<>();
-    private CompletableFuture<Boolean> overdue = new CompletableFuture<>(); // Completes at a failback's stop timeout.
+    private CompletableFuture<Boolean> failbackTimedOut = new CompletableFuture<>();
     private volatile SessionState state = SessionState.INITIAL;
     private Optional<Deadline> timer = Optional.empty();
 
@@ -108,17 +108,18 @@ public final class Sessions implements TermWork, TransitionListener {
 
     /** Reports that the client has closed the connection, or that its process has died. */
     public void onClosedByClient(long id) {
-        serial.execute(() -> {
-            sessionExecutor.close(id);
-            process(new SessionEvent.ClosedByClient(id));
-        });
+        close(id, new SessionEvent.ClosedByClient(id));
     }
 
     /** Closes a connection. Its session counts as working until its deadline. */
     public void drop(long id) {
+        close(id, new SessionEvent.Dropped(id));
+    }
+
+    private void close(long id, SessionEvent cause) {
         serial.execute(() -> {
             sessionExecutor.close(id);
-            process(new SessionEvent.Dropped(id));
+            process(cause);
         });
     }
 
@@ -139,7 +140,7 @@ public final class Sessions implements TermWork, TransitionListener {
         var timedOut = new CompletableFuture<Boolean>();
         serial.execute(() -> {
             awaitingStop.add(() -> stopped.complete(true));
-            overdue = timedOut;
+            failbackTimedOut = timedOut;
             process(new SessionEvent.FailbackRequested());
         });
         var _ = threads.await(CompletableFuture.anyOf(stopped, timedOut, abandoned), Deadline.MAX_DELAY);
@@ -168,11 +169,11 @@ public final class Sessions implements TermWork, TransitionListener {
     }
 
     /**
-     * Wraps the executor of the election's commands, so that nothing is released while a session may be working. A
-     * handover has drained the session by then, but a leader that a store contradicts steps down on its own.
+     * Wraps the executor of the election's commands, so that the term and the lease are not released while a session
+     * may be working. A handover drains the session first, but a leader that a store contradicts steps down without it.
      *
-     * <p>The election publishes its new role before it issues a release. Any later request therefore sees that the term
-     * has ended. A release applies only to its own bid and earlier ones, so it may be late.
+     * <p>No session can start work after a release, because the election publishes its new role before it issues one.
+     * Delaying a release is safe, because it applies only to its own bid and earlier ones.
      */
     public Consumer<Command> delayingReleases(Consumer<Command> executor) {
         return command -> {
@@ -216,12 +217,12 @@ public final class Sessions implements TermWork, TransitionListener {
         state = step.state();
         machine.wakeAt(state, held).ifPresent(this::setTimer);
         step.commands().forEach(sessionExecutor::execute);
-        var confirmationRequest =
-                startConfirmation.flatMap(confirmation -> confirmation.onStep(event, state, ticker.nanos()));
-        confirmationRequest.ifPresent(sessionExecutor::execute);
+        startConfirmation
+                .flatMap(confirmation -> confirmation.onStep(event, state, ticker.nanos()))
+                .ifPresent(sessionExecutor::execute);
         reportWork();
         if (state.work() == WorkState.OVERDUE) {
-            overdue.complete(true);
+            failbackTimedOut.complete(true);
         }
         if (!state.isActive()) {
             var waiting = List.copyOf(awaitingStop);

@@ -36,7 +36,6 @@ public final class BatchQueue<T> {
     private final Executor executor;
 
     /**
-     * @param name the name of the worker loops
      * @param workerCount the maximum number of batches in progress
      * @param handler processes one batch, and is responsible for its items if processing fails
      * @param executor runs each worker until the queue is empty

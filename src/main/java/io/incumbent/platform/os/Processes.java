@@ -50,7 +50,7 @@ public final class Processes {
 
     /** Returns whether the process group has a member that this process may signal. */
     public static boolean canSignalGroup(int group) {
-        return Libc.KILL.call(-group, 0) == 0;
+        return signal(-group, 0);
     }
 
     /** Returns the process group, or empty if the process has exited. */

@@ -43,7 +43,7 @@ public final class JobMonitoring {
         this.age = age;
     }
 
-    /** Makes the job known. This is not part of the fenced transaction, in which a paused process would hold a lock. */
+    /** Creates the job's row. This runs outside the fenced transaction, so that a paused process holds no row lock. */
     void register() throws SQLException {
         if (!registered) {
             connections.withConnection(this::registerOn);
@@ -60,7 +60,7 @@ public final class JobMonitoring {
                 .execute(connection);
     }
 
-    /** Tries to store that this invocation has given up, which is possible if only Redis is unavailable. */
+    /** Tries to store that this invocation has given up. The write succeeds if only Redis is unavailable. */
     public void recordMiss() {
         storeMiss(Optional.empty());
     }

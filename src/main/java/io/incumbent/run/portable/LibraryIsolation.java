@@ -9,8 +9,8 @@ import java.nio.file.Path;
  * Keeps a copy of glibc from loading the preloaded libraries and name service modules of another image, by overwriting
  * the strings with which it finds them. Each replacement has the same length, so that no address in the file changes.
  *
- * <p>No option disables {@code /etc/ld.so.preload}. {@code __nss_configure_lookup} selects the name services, but only
- * for one database at a time, and only once the process has called it.
+ * <p>glibc offers no alternative to patching: no option disables {@code /etc/ld.so.preload}, and
+ * {@code __nss_configure_lookup} selects name services only for one database at a time, and only after it is called.
  */
 final class LibraryIsolation {
 

@@ -15,7 +15,7 @@ final class SupervisorThreads {
      */
     private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(400);
 
-    /** Short waits are counted instead of measuring the time, so that a pause of the process does not use it up. */
+    /** The flush counts waits of this length, so that a pause of the process cannot use up the whole timeout. */
     private static final Duration FLUSH_STEP = Duration.ofMillis(50);
 
     private final ExecutorService spawner = startWorker("spawner");
@@ -44,20 +44,20 @@ final class SupervisorThreads {
         spawner.execute(killOnFailure(task));
     }
 
-    /** Like {@link #submit}, but kills the program if the action fails. */
+    /** Runs an action after those submitted earlier, and kills the program if it fails. */
     void submitRequired(Runnable action) {
         signaler.execute(killOnFailure(action));
     }
 
-    /** Runs an action whose failure does not affect the deadline. The actions run in the order of submission. */
+    /** Like {@link #submitRequired}, but only logs an exception. An {@link Error} still kills the program. */
     void submit(String description, Runnable action) {
-        signaler.execute(killOnFailure(() -> {
+        submitRequired(() -> {
             try {
                 action.run();
             } catch (RuntimeException e) {
                 warn("cannot " + description + ": " + e);
             }
-        }));
+        });
     }
 
     /** Wraps a task that supervision depends on, so that the program is killed if the task fails. */

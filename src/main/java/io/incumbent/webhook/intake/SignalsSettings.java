@@ -32,6 +32,7 @@ class SignalsSettings {
     }
 
     static void validate(SignalsConfig config, int poolSize, long heapBytes) {
+        // The last argument of each rule is the example value for its error message.
         ConfigRules.requireBetween("incumbent.signals.batch-size", config.batchSize(), 1, MAX_BATCH_SIZE, 100);
         ConfigRules.requireBetween("incumbent.signals.max-waiting", config.maxWaiting(), 1, MAX_WAITING_REQUESTS, 1024);
         ConfigRules.requireBetween("incumbent.signals.max-body", config.maxBodyBytes(), 1L, MAX_BODY_BYTES, MEGABYTE);

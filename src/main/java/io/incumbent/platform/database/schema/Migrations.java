@@ -21,9 +21,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 /**
  * Applies the Flyway migrations one at a time, on the connection that holds the schema lock.
  *
- * <p>In autocommit mode, Flyway is configured to use a session-level lock, because only then does it use a single
- * connection and record each migration in the transaction that applied it. If the caller has begun a transaction,
- * Flyway runs entirely inside it and cannot end it, so a pooler keeps all statements on one server connection.
+ * <p>If the connection is in autocommit mode, Flyway is configured to use a session-level lock. Only then does it use a
+ * single connection and record each migration in the transaction that applied it. If the caller has begun a
+ * transaction, Flyway runs entirely inside it and cannot end it, so a pooler keeps all statements on one connection.
  */
 @RegisterForProxy(targets = Connection.class)
 final class Migrations {

@@ -93,10 +93,6 @@ public final class TargetClient {
         return result;
     }
 
-    /**
-     * Sends a request, and resends it once on a new connection if a pooled connection turns out to be closed. A resend
-     * does not count as a separate attempt.
-     */
     private Future<SendResult> sendWhenConnected(Request request, Future<PendingRequest> connection) {
         return connection.compose(pending -> sendOn(pending, request), onIoException(this::notConnected));
     }
@@ -123,9 +119,12 @@ public final class TargetClient {
                         : "connection failed: " + FailureText.of(failure)));
     }
 
+    /**
+     * Sends a request. If a reused connection is closed before the response starts, this resends the request once on a
+     * new connection. A resend does not count as a separate attempt.
+     */
     private Future<SendResult> sendOn(PendingRequest pending, Request request) {
-        // Within compose, an exception fails the future, so the pool is always released. An IOException means that the
-        // connection was closed before the response started.
+        // Within compose, an exception from exchange fails the future, so the pending request is always closed.
         return Future.succeededFuture(pending.request())
                 .compose(httpRequest -> exchange(httpRequest, request))
                 .andThen(_ -> pending.close())
@@ -134,7 +133,7 @@ public final class TargetClient {
                         : Future.succeededFuture(new NoResponse("no response: " + FailureText.of(closed)))));
     }
 
-    /** A resend that was not possible still counts as an attempt, because the target may have processed the request. */
+    /** Reports an unsent resend as a missing response, because the target may have processed the original request. */
     private static SendResult afterResend(SendResult result) {
         return switch (result) {
             case NotConnected(var reason) ->
@@ -147,7 +146,7 @@ public final class TargetClient {
         };
     }
 
-    /** Returns a failure handler that passes internal errors on. */
+    /** Returns a failure handler for I/O errors. Any other failure is an internal error and is passed on. */
     private static Function<Throwable, Future<SendResult>> onIoException(
             Function<IOException, Future<SendResult>> handler) {
         return failure -> failure instanceof IOException e ? handler.apply(e) : Future.failedFuture(failure);
