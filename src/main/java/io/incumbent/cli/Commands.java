@@ -21,13 +21,14 @@ public final class Commands {
         if (arguments.isEmpty()) {
             return new Action.Serve();
         }
+        // The same applies to "run PROGRAM ..." and "run -- PROGRAM ...".
         if (arguments.size() > 1 && arguments.getFirst().equals("run")) {
             var rest = arguments.subList(1, arguments.size());
             if (!rest.getFirst().startsWith("-")) {
-                return new Action.Run(ProgramOptions.of(rest), false);
+                return new Action.Run(ProgramOptions.of(rest), /* quiet= */ false);
             }
             if (rest.size() > 1 && rest.getFirst().equals("--")) {
-                return new Action.Run(ProgramOptions.of(rest.subList(1, rest.size())), false);
+                return new Action.Run(ProgramOptions.of(rest.subList(1, rest.size())), /* quiet= */ false);
             }
         }
         return new Dispatcher(arguments, environment, out, err).dispatch();

@@ -10,8 +10,8 @@ public interface TermWork {
     void drain() throws InterruptedException;
 
     /**
-     * Like {@link #drain}, for a handover that can wait. Work that cannot be forced to stop may take as long as it
-     * needs, until {@link #drain} is called. This method waits only for the stop timeout.
+     * Like {@link #drain}, for a handover that can wait. Work that cannot be forced to stop becomes <em>overdue</em> at
+     * the stop timeout. This method then returns, and that work may continue until {@link #drain} is called.
      *
      * @return a stage that completes when the overdue work has stopped, or empty if all work has been drained
      */

@@ -16,10 +16,10 @@ import java.time.Duration;
  */
 record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget target) {
 
-    /** A burst can fill the queue within milliseconds, which is no reason to abort a request that is about to end. */
+    /** A burst can fill the queue of held requests within milliseconds, so requests younger than this are spared. */
     private static final Duration MIN_AGE_TO_ABORT = Duration.ofSeconds(1);
 
-    /** Returns whether the first phase, which began at the given time, can end before the stop timeout. */
+    /** Returns whether to end the first phase, which began at {@code startedAt}, and to start holding new requests. */
     boolean shouldHold(long startedAt, long now) {
         return !routes.isLocal()
                 || target.hasFailed()
@@ -39,8 +39,10 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
     }
 
     /**
-     * Aborts long requests, which would keep the application from stopping gracefully. A request other than GET may
-     * change data, so it can run until a queue is half full. Its client would otherwise not learn the outcome.
+     * Aborts long requests, which would keep the application from stopping gracefully. A GET request is aborted at the
+     * stop timeout, or earlier if a queue of held requests is half full. Any other request may change data, and an
+     * abort hides the outcome from its client. It may therefore exceed the stop timeout until a queue is half full,
+     * unless its response may be endless.
      */
     void abortOverdue(long now) {
         boolean halfFull = exchanges.isAnyQueueHalfFull(now);

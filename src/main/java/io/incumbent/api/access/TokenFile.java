@@ -29,7 +29,7 @@ final class TokenFile {
     private final String key;
     private final Path file;
     private volatile Snapshot snapshot;
-    private volatile boolean unreadable;
+    private volatile boolean unreadable; // Limits the warning to one until a reload succeeds.
 
     /** Identifies a version of the file. The size is included because two writes can have the same timestamp. */
     private record Version(FileTime modified, long size) {}

@@ -22,7 +22,7 @@ final class JobNotice {
     static Optional<String> after(Command command, CommandTable table) {
         try {
             return switch (command.action()) {
-                // After a crash, the next run needs a failover, which maintenance mode does prevent.
+                // No notice after a crash: the next run then needs a failover, which maintenance mode does prevent.
                 case PAUSE -> table.job().filter(job -> !job.termExpired()).map(_ -> PAUSE_NOTICE);
                 case CORDON -> table.job().map(_ -> CORDON_NOTICE);
                 case STEP_DOWN, TRANSFER, RESUME, UNCORDON -> Optional.empty();

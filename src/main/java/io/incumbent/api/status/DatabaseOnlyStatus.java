@@ -43,7 +43,7 @@ public final class DatabaseOnlyStatus {
 
     private DatabaseOnlyStatus(
             LeadershipQueries queries, SignalQueries signalQueries, String group, ObjectMapper json) {
-        this.reader = new StatusReader(queries, Optional::empty);
+        this.reader = new StatusReader(queries, /* localState= */ Optional::empty);
         this.signalQueries = signalQueries;
         this.group = group;
         this.json = json;
@@ -61,7 +61,7 @@ public final class DatabaseOnlyStatus {
 
     /** Returns the response of {@code GET /leadership/history}. Use {@link Filter#NONE} to get all entries. */
     public JsonNode history(Filter filter, int limit) {
-        var found = reader.history(filter, limit + 1);
+        var found = reader.history(filter, limit + 1); // The extra entry shows whether there is a next page.
         var entries = found.stream().limit(limit).toList();
         var page = json.createObjectNode();
         page.set("history", json.valueToTree(entries));

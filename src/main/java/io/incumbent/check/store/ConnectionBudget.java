@@ -15,14 +15,14 @@ final class ConnectionBudget {
     private static final SqlStatement SELECT_TIGHTEST_LIMIT =
             SqlStatement.load("platform/schema.sql", "select_tightest_connection_limit");
 
-    /** Tests for a column as well, because the application may have its own table named "instances". */
+    /** Looks for a column of Incumbent's view, because the application may have its own table named "instances". */
     private static final String CAN_LIST_INSTANCES = """
             SELECT EXISTS (SELECT FROM pg_attribute
                             WHERE attrelid = to_regclass('instances') AND attname = 'connections_max'
                               AND has_table_privilege(attrelid, 'SELECT'))
             """;
 
-    /** Excludes instances that have stopped gracefully. The first release's view has no candidacy column. */
+    /** Excludes gracefully stopped instances. Reads candidacy through JSON, because the first release lacks it. */
     private static final String SELECT_DEMAND = """
             SELECT coalesce(sum(connections_max), 0), coalesce(max(connections_max), 0)
               FROM instances i
@@ -44,10 +44,10 @@ final class ConnectionBudget {
                 ? Sql.queryOne(connection, SELECT_DEMAND, row -> new Demand(row.getLong(1), row.getInt(2)))
                 : new Demand(0, 0);
         long running = demand.total();
-        // The configuration does not show how the next instance will be started. If all the others are "incumbent run"
-        // processes without webhooks or an API, assume that it is one too.
+        // An "incumbent run" process without webhooks or an API reserves only IDLE_CONNECTIONS. The configuration does
+        // not show how the next instance will be started, so if all others are such processes, assume that it is too.
         boolean supervisorsOnly = demand.largest() == PoolStates.IDLE_CONNECTIONS;
-        int next = supervisorsOnly ? demand.largest() : own;
+        int next = supervisorsOnly ? PoolStates.IDLE_CONNECTIONS : own;
         return SELECT_TIGHTEST_LIMIT.queryOne(connection, row -> {
             var limit = row.getString("name");
             long others = row.getLong("used");

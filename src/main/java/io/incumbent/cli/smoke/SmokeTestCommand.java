@@ -75,19 +75,21 @@ public final class SmokeTestCommand {
     private String runTest(String name) throws SmokeTestFailure {
         var retry = new Retry(settings.timeout(), System::nanoTime);
         return switch (name) {
-            case "one-endpoint" -> testOneEndpoint(KubernetesApi.of(settings, account, REQUEST_TIMEOUT), retry);
+            case "one-endpoint" -> testOneEndpoint(kubernetes(), retry);
             case "signed-signal" -> new WebhookChecks(settings, http, retry).testSignedSignal();
             case "unsigned-signal" -> new WebhookChecks(settings, http, retry).testUnsignedSignal();
-            case "failover" -> testFailover(KubernetesApi.of(settings, account, REQUEST_TIMEOUT), retry);
-            case "upgrade" -> {
-                var kubernetes = KubernetesApi.of(settings, account, REQUEST_TIMEOUT);
-                yield retry.untilDeadline(
-                        UpgradeCheck.POLL_INTERVAL, new UpgradeCheck(settings, kubernetes, http, System::nanoTime));
-            }
+            case "failover" -> testFailover(kubernetes(), retry);
+            case "upgrade" ->
+                retry.untilDeadline(
+                        UpgradeCheck.POLL_INTERVAL, new UpgradeCheck(settings, kubernetes(), http, System::nanoTime));
             default ->
                 throw new ConfigurationException("unknown smoke test " + LogText.quoted(name)
                         + ". Specify one of one-endpoint, signed-signal, unsigned-signal, failover, upgrade.");
         };
+    }
+
+    private KubernetesApi kubernetes() {
+        return KubernetesApi.of(settings, account, REQUEST_TIMEOUT);
     }
 
     /** Verifies that the Service routes to exactly one pod, the verified leader, and that its work is running. */
@@ -124,7 +126,7 @@ public final class SmokeTestCommand {
         long deletedAt = System.nanoTime();
         retry.untilDeadline(() -> {
             kubernetes.deletePod(oldLeader.hostname());
-            return oldLeader;
+            return oldLeader; // Unused, but an attempt must return a value.
         });
         var newLeader = retry.untilDeadline(() -> {
             // Only the leader returns 200 here, so the fields describe the instance that responded.

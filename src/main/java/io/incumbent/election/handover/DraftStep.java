@@ -20,7 +20,8 @@ import java.util.Optional;
  */
 final class DraftStep {
 
-    static final Duration LONG_DRAIN = Duration.ofSeconds(10);
+    /** A drain that takes longer than this is logged, but not cut short. */
+    private static final Duration LONG_DRAIN = Duration.ofSeconds(10);
 
     final List<PendingRequest> requests;
     long messageNumber;
@@ -93,7 +94,10 @@ final class DraftStep {
         emit(new HandoverCommand.LogTimeout(phase));
     }
 
-    /** A term whose session has ended is of no use, so a handover that is in progress must not prolong it. */
+    /**
+     * Returns whether to skip the step-down delay and the search for a standby. They are also skipped if any pending
+     * request reports that the session of the current term has ended, because such a term is of no use.
+     */
     boolean skipsWaits() {
         return waitsCanceled
                 || requests.stream()
@@ -102,10 +106,12 @@ final class DraftStep {
                                 && request.leadershipIn(role).isPresent());
     }
 
+    /** Returns the current request, which is the oldest one. */
     StepDownRequest request() {
         return requests.getFirst().request();
     }
 
+    /** Returns the leadership that the current request is meant to end, or empty if this instance does not hold it. */
     Optional<LeaderRecord> leadership() {
         return request().leadershipIn(role);
     }

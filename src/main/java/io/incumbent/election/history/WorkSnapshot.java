@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param now when the statement ran
  * @param holder the holder of the latest term, or empty if the group has never had a leader
- * @param stableAt the latest time at which the work of any instance had been running for a minute, if there
- *     are failures
+ * @param stableAt the latest time at which the work of any instance had been running for a minute. It is read only if
+ *     there are failures.
  * @param failures the latest failures of all instances, newest first, including those that an uncordon has cleared
  */
 public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instant> stableAt, List<Failure> failures) {
@@ -42,14 +42,15 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
      *
      * @param ledFor the time from its election to its last renewal
      * @param state the key of its work state, or empty if it has no work or runs an earlier release
-     * @param start the start that its work was in at its last heartbeat. Earlier releases do not report it.
+     * @param start present if its work was still starting at its last heartbeat. Earlier releases do not report it.
      */
     public record Holder(long term, Duration ledFor, Optional<String> state, Optional<WorkStart> start) {}
 
     /**
      * A recorded failure. It is serialized directly in HTTP responses, and documented in META-INF/openapi.yaml.
      *
-     * @param readyFor how long the work had been ready, or empty if the failure counts only if it is quick
+     * @param quick whether the work had run for less than {@link WorkFailure#STABLE_RUN_TIME}
+     * @param readyFor how long the work had been ready. If this is empty, the status counts only a quick failure.
      * @param readyAfterward the longest time that the work has been ready since, on any instance
      */
     @RegisterForReflection
@@ -77,7 +78,7 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
     }
 
     static SqlStatement statement(Object group) {
-        // Only this many failures are kept for each instance name, so a longer list could have holes.
+        // Only MAX_FAILURES failures are kept for each instance name, so a longer list could lack some in between.
         return SELECT_WORK.with("group_name", group).with("limit", FailureBackoff.MAX_FAILURES);
     }
 

@@ -18,9 +18,9 @@ import java.util.zip.CRC32;
  * ignore their timeout parameter, because the caller interrupts a call that times out and the server enforces the call
  * timeout too.
  *
- * <p>In addition to the contract of {@link LeaseStore}, a bid without a term and a probe are rejected while another bid
- * holds the term. While a group switches between lease stores, a standby therefore sees a leader whose lease is in
- * Redis.
+ * <p>While a group switches between lease stores, the leader may hold its lease in Redis. So that a standby still sees
+ * that leader, this store adds a rule to {@link LeaseStore}: while another bid holds the term, it rejects probes and
+ * bids that have no term, even if the lease is free.
  */
 public final class PostgresLease implements LeaseStore {
 
@@ -56,7 +56,7 @@ public final class PostgresLease implements LeaseStore {
         return connections.run(table::read).responseToProbe().orElse(new LeaseResponse.Reserved(table.reservation()));
     }
 
-    /** A probe needs the same privileges as a bid. {@link LeadershipStore#checkAccess} tests a new connection. */
+    /** A probe suffices: it needs the privileges of a bid, and {@link LeadershipStore#checkAccess} tests a login. */
     @Override
     public void checkAccess(Duration timeout) {
         var _ = probe(timeout);

@@ -8,10 +8,10 @@ public sealed interface ConsentReply {
     /** Returns the ID of the instance that replied. */
     String instance();
 
-    /** The instance does not bid for one TTL of the leader, counting from when it first read this request. */
+    /** The instance promises not to bid for the leader's TTL, from when it first read the request with this number. */
     record Consent(String instance, Bid bid, long number) implements ConsentReply {}
 
-    /** The instance can use PostgreSQL and wants to take over. This applies to all requests of one outage. */
+    /** The instance can use PostgreSQL and wants to take over. It vetoes every request with this firstNumber. */
     record Veto(String instance, Bid bid, long firstNumber) implements ConsentReply {}
 
     /** The instance has left the election permanently, so it consents to every request. */

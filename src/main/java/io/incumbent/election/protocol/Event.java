@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * An input to the election. Each store response identifies its bid, and may arrive late, twice, out of order, or not at
- * all. Its timestamp is the reading of the monotonic clock just before the request was sent.
+ * all. {@code sentAt} is the reading of the monotonic clock just before the request was sent.
  */
 public sealed interface Event {
 
@@ -42,6 +42,7 @@ public sealed interface Event {
             this(false, Optional.of(released));
         }
 
+        /** Makes a standby bid, whether or not a notification has arrived. */
         public ReleaseNotified() {
             this(false);
         }
@@ -119,7 +120,7 @@ public sealed interface Event {
     /** A standby has tested whether PostgreSQL would let it take over. */
     record TakeoverTested(long sentAt, TakeoverResult result) implements ConsentEvent {}
 
-    /** Redis and the PostgreSQL primary both name the leader of this term, which is another instance. */
+    /** Redis and the PostgreSQL primary both report that another instance is the leader in this term. */
     record StoresAgreed(Term term) implements ConsentEvent {}
 
     /** A promise not to bid has ended while the lease is free. */

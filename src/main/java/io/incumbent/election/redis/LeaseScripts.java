@@ -62,13 +62,13 @@ final class LeaseScripts {
             """.replace("${maxTtl}", Long.toString(Timing.MAX_TTL.toMillis()));
 
     /**
-     * Lua helpers for the term that is cached in Redis. The cached term is valid only if it has at most 18 digits, its
-     * checksum matches, and it belongs to the caller's database. Otherwise, it is treated as absent. Terms are compared
-     * as strings, because Lua numbers are exact only up to 2^53.
+     * Lua helpers for the <em>copy</em>, which is the term that is cached in Redis. It is treated as absent unless it
+     * has at most 18 digits, its checksum matches, and it belongs to the caller's database. Terms are compared as
+     * strings, because Lua numbers are exact only up to 2^53.
      *
-     * <p>The epoch changes whenever the cached term has been lost, and is a part of the witness (see {@code
-     * RedisReplicas}). A leader that may act without its lease clears the epoch, because the expiry of the lease then
-     * does not prove that the leader has stopped.
+     * <p>The copy's {@code epoch} changes whenever the copy has been lost. It is part of the witness, with which Redis
+     * proves after a PostgreSQL promotion that it has seen every leader (see {@code Continuity}). A leader that may act
+     * without its lease clears the epoch, because the expiry of the lease then does not prove that it has stopped.
      */
     private static final String TERM_FUNCTIONS = """
             local function checksum(term, bid, hostname, since, database)
@@ -101,9 +101,9 @@ final class LeaseScripts {
             """;
 
     /**
-     * Lua helpers for releases and reservations. The maximum bid number is a wildcard that releases every bid of an
-     * instance. A reservation is ignored if it has no expiry or more time remaining than its original duration, which
-     * means that its expiry was removed or the clock jumped back.
+     * Lua helpers for releases and reservations. The hash field {@code left} holds the last released bid, in which the
+     * maximum bid number covers every bid of an instance. A reservation is ignored if it has no expiry or more time
+     * remaining than its original duration, which means that its expiry was removed or the clock jumped back.
      */
     private static final String RELEASE_FUNCTIONS = """
             local function covers(released, bid)
@@ -211,9 +211,9 @@ final class LeaseScripts {
             """;
 
     /**
-     * Fails like {@link #ACQUIRE} if a command is denied or Redis rejects writes. It borrows the key of the reservation
-     * unless that is in use, and leaves nothing behind. SET comes first, because Redis checks its memory limit only
-     * before the first write of a script, and DEL precedes the write that it must undo.
+     * Tries the commands of {@link #ACQUIRE} on the reservation's key, if that is unused, and leaves nothing behind. It
+     * fails if a command is denied or Redis rejects writes. SET comes first, because Redis checks its memory limit only
+     * before the first write of a script. DEL is tried before HSET, so that a denied DEL cannot leave the hash behind.
      */
     static final String CHECK_ACCESS = PRELUDE + """
             local key = keys.reserved

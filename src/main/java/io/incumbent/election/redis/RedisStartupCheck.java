@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Checks Redis while this instance is waiting for PostgreSQL. The election does not contact Redis until the instance
- * has registered in PostgreSQL, so a Redis problem would otherwise be reported only after the first problem was fixed.
+ * has registered in PostgreSQL, so a Redis problem would otherwise be reported only after PostgreSQL is available.
  * A failure is logged in the same way as any other Redis outage.
  */
 @Singleton
@@ -47,7 +47,7 @@ public final class RedisStartupCheck {
 
     private void check(RedisClient client) {
         if (!identity.isRegistered() && !(currentRole.get() instanceof Role.Stopped)) {
-            // PING is not used, because the documented ACL does not allow it.
+            // PTTL replaces PING, which the documented ACL does not allow. The callback schedules the next check.
             stores.submit(CallKind.LEASE_READ, () -> client.commands().pttlAndAwait(keys.lease()), _ -> start());
         }
     }

@@ -40,7 +40,7 @@ public final class Kernel {
         return "Linux".equals(System.getProperty("os.name")) && new File("/proc/self").exists();
     }
 
-    /** Returns the function descriptor that all calls share. It must be registered in the native image metadata. */
+    /** Returns the descriptor that all {@link Libc} calls share. It must be registered in the native image metadata. */
     public static FunctionDescriptor descriptor() {
         var longLayout = Linker.nativeLinker().canonicalLayouts().get("long");
         return FunctionDescriptor.of(
@@ -48,8 +48,8 @@ public final class Kernel {
     }
 
     /**
-     * Installs {@code alarm} as the native handler of an OS signal. The signal number becomes the delay, so signal n
-     * turns into a SIGALRM n seconds later.
+     * Turns OS signal n, which Java code may be unable to handle, into a SIGALRM n seconds later. This installs {@code
+     * alarm} as the native handler, which receives the signal number as its argument and treats it as the delay.
      */
     public static void convertToAlarm(int signal) {
         Libc.SIGNAL.require(

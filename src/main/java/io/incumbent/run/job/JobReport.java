@@ -14,11 +14,11 @@ import java.time.temporal.ChronoUnit;
 /**
  * The exit code and the explanation for an invocation of {@code incumbent run --once}.
  *
- * @param routine whether the message is only logged. Any other message is printed at every log level.
+ * @param routine whether the message is only logged. If false, it is printed regardless of the log level.
  */
 public record JobReport(int exitCode, String message, boolean routine) {
 
-    // Exit codes from sysexits.h. An outage has its own code, because a skip is usually harmless.
+    // From sysexits.h. A skipped job (75) is usually harmless, so an outage (69) has a different exit code.
     static final int EX_UNAVAILABLE = 69;
     static final int EX_TEMPFAIL = 75;
 
@@ -32,7 +32,7 @@ public record JobReport(int exitCode, String message, boolean routine) {
                 new JobReport(
                         EX_TEMPFAIL,
                         "skipping %s: %s".formatted(job, describe(reason, run)),
-                        reason == RunDecision.SkipReason.DUPLICATE);
+                        /* routine= */ reason == RunDecision.SkipReason.DUPLICATE);
             case JobEnding.LeaderWithoutRun(var waited) -> {
                 var leader = state.leader().map(LeaderRecord::instance).orElse("another instance");
                 yield notice(
@@ -63,7 +63,7 @@ public record JobReport(int exitCode, String message, boolean routine) {
                         job + " exited with code 137. It or incumbent-guard was probably killed with SIGKILL,"
                                 + " for example because the host ran out of memory." + noRetry);
             case RunResult.Exited(int exitCode, var _) ->
-                new JobReport(exitCode, job + " exited with code " + exitCode, exitCode == 0);
+                new JobReport(exitCode, job + " exited with code " + exitCode, /* routine= */ exitCode == 0);
             case RunResult.TimedOut _ ->
                 notice(RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout (exit code 124)");
             case RunResult.LostLeadership _ ->

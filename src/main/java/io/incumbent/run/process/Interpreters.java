@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks the chain of interpreters that an executable needs. It reports only certain failures: a file that cannot be
- * read, or a shebang line that is not fully understood, passes. All strings hold raw bytes, one per character.
+ * Checks the chain of interpreters that an executable needs. It reports a problem only if the start is sure to fail, so
+ * an unreadable file or a shebang line that is not fully understood passes. Strings hold raw bytes, one per character.
  *
  * @param path the program's PATH variable, if it is set
  */
@@ -26,7 +26,7 @@ record Interpreters(Optional<String> path) {
     /** The kernel passes everything after the interpreter as one argument, and does not treat CR as whitespace. */
     private static final Pattern SHEBANG = Pattern.compile("#![ \t]*([^ \t\n\0]++)[ \t]*+([^\n\0]*?)[ \t]*\n");
 
-    /** Matches {@code env -S} up to its command, unless options, quoting or a new PATH could affect the search. */
+    /** Captures the command of {@code env -S}. Does not match if options, quoting or a new PATH affect the search. */
     private static final Pattern SPLIT_STRING = Pattern.compile(
             "(?:-S|--split-string=)\\s*(?:(?!PATH=)\\w+=[^\\s'\"\\\\]*\\s+)*([\\w./][\\w./+-]*)(?:\\s|\\z)");
 
@@ -65,7 +65,7 @@ record Interpreters(Optional<String> path) {
         var header = new String(Descriptors.read(file, 0, HEADER_LENGTH), StandardCharsets.ISO_8859_1);
         boolean isWholeFile = header.length() < HEADER_LENGTH; // The end of the file also ends the shebang line.
         var shebang = SHEBANG.matcher(isWholeFile ? header + "\n" : header);
-        if (!shebang.lookingAt()) {
+        if (!shebang.lookingAt()) { // This is not a script, but a binary may need a dynamic loader.
             return ElfLoader.of(file)
                     .filter(loader -> !Descriptors.exists(loader))
                     .map(loader -> new Problem(
@@ -78,8 +78,8 @@ record Interpreters(Optional<String> path) {
         if (OPTION_WITH_CR.matcher(interpreter + " " + argument).matches()) {
             return Optional.of(windowsLineEndings(file));
         }
-        boolean isEnv = interpreter.equals("/usr/bin/env") || interpreter.equals("/bin/env");
         var problem = checkInterpreter(file, interpreter, depth);
+        boolean isEnv = interpreter.equals("/usr/bin/env") || interpreter.equals("/bin/env");
         if (problem.isPresent() || !isEnv) {
             return problem;
         }
@@ -97,6 +97,7 @@ record Interpreters(Optional<String> path) {
         return check(interpreter, depth + 1);
     }
 
+    /** Returns the command that {@code env} would run, or empty if its argument is not fully understood. */
     private static Optional<String> commandOfEnv(String argument) {
         var split = SPLIT_STRING.matcher(argument);
         if (split.lookingAt()) {

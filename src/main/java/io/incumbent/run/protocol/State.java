@@ -2,7 +2,7 @@ package io.incumbent.run.protocol;
 
 import io.incumbent.run.protocol.Event.Message;
 
-/** The state of the supervisor. */
+/** The state of the supervisor. Times are in nanoseconds. The <em>deadline</em> is when the program must be killed. */
 public sealed interface State {
 
     long NEVER = Long.MAX_VALUE;

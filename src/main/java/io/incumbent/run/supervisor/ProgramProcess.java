@@ -27,12 +27,10 @@ import java.util.stream.Stream;
 /** A single run of the program, under its own {@link Supervisor} process. */
 public final class ProgramProcess {
 
-    /** Replaces {@link Supervision#KILL_TIMEOUT} if the supervisor has already waited that long. */
+    /** How long {@link #killAndWait()} waits if the supervisor has already used up {@link Supervision#KILL_TIMEOUT}. */
     private static final Duration FINAL_KILL_TIMEOUT = Duration.ofSeconds(1);
 
-    /**
-     * JVM options that minimize the supervisor's memory footprint. It does very little work, so speed does not matter.
-     */
+    /** These options minimize the memory footprint. The supervisor does very little work, so speed does not matter. */
     private static final List<String> SUPERVISOR_JVM_OPTIONS = List.of(
             "-Xint",
             "-Xmx8m",
@@ -42,7 +40,7 @@ public final class ProgramProcess {
             "-XX:+ExitOnOutOfMemoryError",
             "--enable-native-access=ALL-UNNAMED");
 
-    /** A deadline that is less than this much later than the previous one is not sent. */
+    /** A new deadline is sent only if it extends the previous one by at least this much. */
     private static final long MIN_DEADLINE_STEP_NANOS = 100_000_000;
 
     private final Process supervisor;
@@ -137,9 +135,7 @@ public final class ProgramProcess {
         send(new Message.Kill());
     }
 
-    /**
-     * Returns whether the supervisor killed the program because its deadline passed. The supervisor must have exited.
-     */
+    /** Returns whether the program was killed because its deadline passed. The supervisor must have exited. */
     public boolean wasKilledAtDeadline() {
         return supervisor.exitValue() == Supervision.EXIT_DEADLINE_EXPIRED;
     }
@@ -186,7 +182,8 @@ public final class ProgramProcess {
         supervisor.destroyForcibly();
         // Add up the delays instead of reading a clock, so that time spent suspended does not count.
         long waited = 0;
-        // Until the supervisor is gone, waitFor provides the delay. From then on, the loop kills orphans and sleeps.
+        // Repeat while the supervisor or any orphan is left. The delay comes from waitFor while the supervisor is
+        // alive. Afterward, waitFor returns immediately, so the loop sleeps instead.
         while (!supervisor.waitFor(Duration.ofNanos(Supervision.killRetryDelay(waited))) || killOrphans()) {
             if (waited >= timeout.toNanos()) {
                 var reason = ProcessTree.describeSurvivors(orphans().stream().flatMap(ProgramProcess::withDescendants));
@@ -214,7 +211,7 @@ public final class ProgramProcess {
         return !orphans.isEmpty() || hasHiddenChildren();
     }
 
-    /** If {@code /proc} is mounted with {@code hidepid}, it does not list the processes of other users. */
+    /** Returns whether children exist although none is listed. {@code hidepid} hides the processes of other users. */
     private static boolean hasHiddenChildren() {
         return Processes.hasChildren()
                 && ProcessHandle.current().children().findAny().isEmpty();
@@ -226,7 +223,7 @@ public final class ProgramProcess {
 
     /**
      * Returns the children that belong to the program. Children that are older than the supervisor are excluded, such
-     * as those of a shell that started Incumbent with {@code exec}.
+     * as those of a shell that started Incumbent with {@code exec}. If a start time is unknown, the child is excluded.
      */
     private List<ProcessHandle> orphans() {
         return ProcessHandle.current()

@@ -28,7 +28,7 @@ public class IntakeMeters {
             "accepted",
             "duplicate",
             "conflict",
-            "not_leader",
+            "not_leader", // This and the next outcome are the lowercase names of the reasons in IntakeResult.Rejected.
             "lost_leadership",
             "overloaded",
             "unavailable",
@@ -44,10 +44,7 @@ public class IntakeMeters {
     private final DistributionSummary bodySizes;
     private final Counter authenticationFailures;
 
-    /**
-     * The counters by outcome. They are registered at startup, because Prometheus would otherwise miss the first
-     * increment.
-     */
+    /** All counters are registered at startup, because Prometheus would otherwise miss the first increment. */
     private final Map<String, Counter> outcomeCounters = new HashMap<>();
 
     private final OutageLog outages = new OutageLog(

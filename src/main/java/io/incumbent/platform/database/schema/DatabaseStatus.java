@@ -42,7 +42,7 @@ public record DatabaseStatus(
      */
     public record MigrationProgress(int done, int total, String migration) {}
 
-    /** Returns the message for unauthenticated clients. Between attempts, the message is the last error. */
+    /** Returns the message for unauthenticated clients, who see only the public text of the last error. */
     public String publicMessage() {
         boolean showsLastError = state == DatabaseState.CONNECTING || state == DatabaseState.ERROR;
         return showsLastError ? lastError.map(Diagnosis::publicText).orElse(message) : message;

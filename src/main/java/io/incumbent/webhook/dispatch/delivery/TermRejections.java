@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Determines whether a 412 response means that this instance is no longer the leader. In that case, the response does
- * not count as a failed attempt.
+ * A delivery target responds with 412 if it has already seen a higher term. This class determines whether that means
+ * that this instance is no longer the leader, in which case the response does not count as a failed attempt.
  *
  * <p>If the term is still current, the target must have stored a higher term from another database, for example from
  * before a restore. A failover would not help, so the response is treated as an ordinary failure.
@@ -47,7 +47,7 @@ record TermRejections(
         return termCheck
                 .apply(term)
                 .toCompletableFuture()
-                .copy()
+                .copy() // The timeout must not complete the original future.
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 // The caller's work must not delay the election's thread, which completes the check.
                 .thenApplyAsync(confirmed -> isStale(term, confirmed), Thread::startVirtualThread);

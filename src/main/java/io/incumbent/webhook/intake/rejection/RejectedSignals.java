@@ -31,13 +31,13 @@ public class RejectedSignals {
     public enum Reason {
         MALFORMED,
         UNAUTHENTICATED,
-        CLOSED,
+        CLOSED, // The operator has not configured how senders are authenticated.
         TOO_SLOW,
         TOO_LARGE,
-        ENCODED,
+        ENCODED, // The body has an unsupported content encoding.
         CONFLICT,
-        EQUAL_BODY,
-        REJECTED,
+        EQUAL_BODY, // The request has no idempotency key, and was treated as a duplicate because of its body.
+        REJECTED, // This instance is not the leader.
         BUFFER_FULL,
         BUFFER_EXPIRED,
         BUFFER_SHUTDOWN;
@@ -129,14 +129,14 @@ public class RejectedSignals {
 
     private static final Log LOG = Log.of(RejectedSignals.class);
 
-    private final RateLimitedLog log;
+    private final RateLimitedLog limitedLog;
     private final MeterRegistry registry;
     private final LossListener losses;
 
     public RejectedSignals(MeterRegistry registry, Ticker ticker, LossListener losses) {
         this.losses = losses;
         this.registry = registry;
-        this.log = new RateLimitedLog(LOG, ticker::nanos);
+        this.limitedLog = new RateLimitedLog(LOG, ticker::nanos);
         for (var reason : Reason.values()) {
             counter(reason); // Register the counter now, so that the first rejection counts as an increase.
             if (reason.isLoss()) {
@@ -174,7 +174,7 @@ public class RejectedSignals {
         }
         message = message.withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
         // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
-        log.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.label(), message, null);
+        limitedLog.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.label(), message, null);
     }
 
     /** Records a webhook that the outage buffer has dropped. Its key is logged, so that it can be requested again. */
@@ -188,8 +188,9 @@ public class RejectedSignals {
                 .withQuoted("key", sanitize(entry.key()))
                 .with("ageMs", entry.age().toMillis())
                 .withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
-        if (reason == Reason.BUFFER_FULL) { // For all other reasons, the buffer's capacity limits the number of lines.
-            log.log(Level.WARN, reason.label(), message, null);
+        // Only BUFFER_FULL needs a rate limit. For the other reasons, the buffer's capacity limits the number of lines.
+        if (reason == Reason.BUFFER_FULL) {
+            limitedLog.log(Level.WARN, reason.label(), message, null);
         } else {
             LOG.warn(message);
         }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** The place in a request that contains a value, such as a signature or an event ID. */
 public sealed interface Location {
 
-    /** The syntax of a header name (RFC 9110, section 5.1), without the character that separates alternatives. */
+    /** The syntax of a header name (RFC 9110, section 5.1), without "|", which separates alternative locations. */
     Pattern HEADER_NAME = Pattern.compile("[-!#$%&'*+.^_`~0-9A-Za-z]+");
 
     record Header(String name) implements Location {}

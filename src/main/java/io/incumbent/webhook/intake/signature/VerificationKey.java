@@ -70,24 +70,24 @@ interface VerificationKey {
 
         /** Parses a raw 32-byte Ed25519 key. */
         static AsymmetricKey ofEd25519(
-                String name, String text, Encoding keyEncoding, String prefix, Encoding encoding) {
-            var key = parse(name, "Ed25519", () -> HexFormat.of()
+                String setting, String text, Encoding keyEncoding, String prefix, Encoding encoding) {
+            var key = parse(setting, "Ed25519", () -> HexFormat.of()
                     .parseHex(ED25519_X509_HEADER + HexFormat.of().formatHex(keyEncoding.decode(text))));
             return new AsymmetricKey(key, "Ed25519", prefix, encoding);
         }
 
         /** Parses a base64-encoded X.509 ECDSA key. */
-        static AsymmetricKey ofEcdsa(String name, String text, String prefix, Encoding encoding) {
-            var key = parse(name, "EC", () -> Encoding.BASE64.decode(text));
+        static AsymmetricKey ofEcdsa(String setting, String text, String prefix, Encoding encoding) {
+            var key = parse(setting, "EC", () -> Encoding.BASE64.decode(text));
             return new AsymmetricKey(key, "SHA256withECDSA", prefix, encoding);
         }
 
-        private static PublicKey parse(String name, String keyAlgorithm, Supplier<byte[]> x509) {
+        private static PublicKey parse(String setting, String keyAlgorithm, Supplier<byte[]> x509) {
             try {
                 return KeyFactory.getInstance(keyAlgorithm).generatePublic(new X509EncodedKeySpec(x509.get()));
             } catch (IllegalArgumentException | GeneralSecurityException e) {
                 throw new ConfigurationException(
-                        name + ": expected an " + keyAlgorithm
+                        setting + ": expected an " + keyAlgorithm
                                 + " public key, exactly as the webhook provider displays it",
                         e);
             }
@@ -99,15 +99,15 @@ interface VerificationKey {
                     .anyMatch(signature -> signature.startsWith(prefix) && isValid(content, signature));
         }
 
-        private boolean isValid(List<byte[]> content, String text) {
+        private boolean isValid(List<byte[]> content, String signature) {
             try {
-                var bytes = encoding.decode(text.substring(prefix.length()));
-                var signature = Signature.getInstance(algorithm);
-                signature.initVerify(key);
+                var bytes = encoding.decode(signature.substring(prefix.length()));
+                var verifier = Signature.getInstance(algorithm);
+                verifier.initVerify(key);
                 for (var part : content) {
-                    signature.update(part);
+                    verifier.update(part);
                 }
-                return signature.verify(bytes);
+                return verifier.verify(bytes);
             } catch (IllegalArgumentException | GeneralSecurityException e) {
                 return false; // The value is not a well-formed signature.
             }

@@ -46,7 +46,8 @@ final class SourceParser {
                 Stream.of("handshake-", "extra-handshake-")
                         .flatMap(prefix -> new HandshakeParser(settings, prefix, authentication).parse().stream())
                         .toList());
-        // Only a handshake condition reads verify-token. Any other setting that is left belongs to another scheme.
+        // Parsing is complete, so a configured setting that is still unread has no effect. Only a handshake condition
+        // reads verify-token. Any other unread setting belongs to another authentication scheme.
         var unread = settings.unread();
         if (unread.contains("verify-token")) {
             settings.rejectIfConfigured(
@@ -94,7 +95,7 @@ final class SourceParser {
             settings.rejectIfConfigured(
                     "retries-may-differ", "the source has no event ID. Set id, or remove the setting.");
         }
-        // What a provider guarantees about its own ID does not apply to an ID that the user has chosen.
+        // A provider's default for this flag describes its own event ID, so it is ignored if the user has set the ID.
         boolean flagApplies = settings.isConfigured("retries-may-differ") || !settings.isConfigured("id");
         boolean bodyMayDiffer =
                 hasEventId && flagApplies && settings.flag("retries-may-differ").orElse(false);
@@ -103,7 +104,7 @@ final class SourceParser {
         if (window.isPresent() && (window.get().isNegative() || window.get().compareTo(MAX_BODY_WINDOW) > 0)) {
             throw settings.invalid("body-window", "must be from 0 to 3650d, for example 5m.");
         }
-        var resends = settings.text("resends")
+        var resends = settings.text("resends") // Only a provider's defaults contain this setting.
                 .map(count -> new RetryBehavior.Resends(
                         Integer.parseInt(count),
                         settings.duration("resend-interval").orElseThrow()));
@@ -111,20 +112,18 @@ final class SourceParser {
     }
 
     private boolean parseAcceptsAnyBody(Optional<AuthMethod> authentication) {
-        boolean any =
-                settings.constant("body", SourcesConfig.Body::valueOf).equals(Optional.of(SourcesConfig.Body.ANY));
+        boolean any = settings.constant("body", SourcesConfig.Body::valueOf).orElse(null) == SourcesConfig.Body.ANY;
         var method = authentication.orElse(null);
-        if (any && method instanceof AuthMethod.InBody && settings.isConfigured("body")) {
-            throw settings.invalid(
-                    "body", "has no effect, because the secret is read from a JSON body. Remove the setting.");
+        if (any && method instanceof AuthMethod.InBody) {
+            settings.rejectIfConfigured("body", "the secret is read from a JSON body. Remove the setting.");
+            return false; // The value was only the provider's default, which a secret in the body overrides.
         }
         if (!any
                 && method instanceof AuthMethod.Signature(var verifier, var _)
                 && verifier.format().content().contains(new SignedContent.Part.Form())) {
             throw settings.invalid("body", "must be 'any', because the signature covers form fields.");
         }
-        // A secret in the body overrides a provider's default of "any".
-        return any && !(method instanceof AuthMethod.InBody);
+        return any;
     }
 
     private List<String> parseHeaders(Optional<AuthMethod> authentication) {

@@ -22,7 +22,7 @@ final class SourceSettings {
     private final String prefix;
     private final Map<String, String> defaults;
     private final Map<String, List<String>> configured = new TreeMap<>();
-    private final Set<String> read = new HashSet<>();
+    private final Set<String> readNames = new HashSet<>();
 
     /** @param prefix the prefix of the source's configuration keys */
     SourceSettings(String prefix, SourcesConfig.Entry config, Map<String, String> defaults) {
@@ -78,7 +78,7 @@ final class SourceSettings {
     }
 
     Optional<String> text(String name) {
-        read.add(name);
+        readNames.add(name);
         return Optional.ofNullable(configured.get(name))
                 .map(List::getFirst)
                 .or(() -> Optional.ofNullable(defaults.get(name)))
@@ -92,7 +92,7 @@ final class SourceSettings {
 
     /** Returns the configured list, or the provider's list if none is configured. */
     List<String> list(String name) {
-        read.add(name);
+        readNames.add(name);
         return configured.getOrDefault(name, providerList(name));
     }
 
@@ -130,6 +130,8 @@ final class SourceSettings {
 
     /** Returns the configured settings that no parser has read so far, in alphabetical order. */
     List<String> unread() {
-        return configured.keySet().stream().filter(name -> !read.contains(name)).toList();
+        return configured.keySet().stream()
+                .filter(name -> !readNames.contains(name))
+                .toList();
     }
 }

@@ -119,9 +119,9 @@ final class Connections {
      * @return a future that fails with an {@link IOException} if all addresses fail. Its cause is the last error.
      */
     Future<PendingRequest> open(Deadline deadline) {
-        var request = openAny(failedAddresses.sortFailedLast(addresses), deadline);
+        var pending = openAny(failedAddresses.sortFailedLast(addresses), deadline);
         activeRequests++;
-        return request.andThen(result -> {
+        return pending.andThen(result -> {
             if (result.failed()) {
                 release();
             }
@@ -159,9 +159,9 @@ final class Connections {
     }
 
     private RequestOptions requestOptions(InetAddress address, Duration timeout) {
-        // The tunnel's own timeout only cleans up the connection, so it must expire after the request's timeout.
-        return route.requestOptions(address, connectTimeout.plusSeconds(1))
-                .setConnectTimeout(Math.max(1, timeout.toMillis()));
+        // A tunnel through a proxy has its own timeout. It only cleans up, so it must expire after the request's.
+        var tunnelTimeout = connectTimeout.plusSeconds(1);
+        return route.requestOptions(address, tunnelTimeout).setConnectTimeout(Math.max(1, timeout.toMillis()));
     }
 
     /** Marks the pool for closing. The connections are closed when the last active request ends. */
