@@ -13,7 +13,7 @@ import org.jboss.logmanager.Logger;
 /** Collects the warnings about settings that are logged while Quarkus starts, so that the report can include them. */
 public final class StartupWarnings extends ExtHandler {
 
-    /** Excludes the background task that loads the signing keys, because a check of its own covers them. */
+    /** Excludes JwtVerifier, which loads the signing keys in the background, because a separate check covers them. */
     private static final Pattern CATEGORY =
             Pattern.compile("io\\.quarkus\\.config|io\\.incumbent\\.(?!.*JwtVerifier).*");
 
@@ -26,7 +26,6 @@ public final class StartupWarnings extends ExtHandler {
         rootLogger().addHandler(new StartupWarnings());
     }
 
-    /** Returns the warnings that have been logged since {@link #install}. */
     public static List<String> collected() {
         return Stream.of(rootLogger().getHandlers())
                 .flatMap(handler -> handler instanceof StartupWarnings found ? found.warnings.stream() : Stream.empty())

@@ -22,7 +22,7 @@ final class Upstream {
 
     /**
      * Shorter than the idle timeout of common servers. If the server closed a connection while a request was on its
-     * way, that request would fail, because it is never sent again.
+     * way, that request would fail, because the proxy never sends it again.
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -37,12 +37,12 @@ final class Upstream {
     /** Set between requests, and null while the connection is in use. */
     private @Nullable Deadline idleUntil;
 
-    private boolean mayBeSending;
+    private boolean mayBeSending; // A reset would discard the part of the request that the kernel has yet to send.
     private long receivedBeforeReuse;
 
     /**
      * @param idle the set to which this connection adds itself between requests
-     * @param tryTakeSparePort counts a local port that will be left in TIME_WAIT, or returns false if too many are
+     * @param tryTakeSparePort reserves one of a limited number of local ports that may be left in TIME_WAIT
      * @param sizeBuffers runs before the handshake, which determines the largest receive window
      */
     Upstream(
@@ -80,15 +80,15 @@ final class Upstream {
         return connected;
     }
 
-    /** @param largeRequest whether the kernel may still be sending a request that got an early response */
-    void release(boolean largeRequest, long now) {
-        mayBeSending = largeRequest;
+    /** @param mayBeSending whether the kernel may still be sending a large request that got an early response */
+    void release(boolean mayBeSending, long now) {
+        this.mayBeSending = mayBeSending;
         idle.add(this);
         idleUntil = Deadline.after(IDLE_TIMEOUT, now);
     }
 
     boolean tryReuse(Route wanted, long now) {
-        if (idleUntil == null || isStale(now) || !route.equals(wanted)) {
+        if (!isIdle() || isStale(now) || !route.equals(wanted)) {
             return false;
         }
         idle.remove(this);
@@ -123,8 +123,9 @@ final class Upstream {
         if (!isIdle()) {
             return route instanceof Route.Remote; // Tells the other proxy that this is not a half-close.
         }
-        // A reset keeps clients without keep-alive from using up the local ports in TIME_WAIT. Some applications log
-        // resets, so they get them only at a high rate of connections, and never on loopback, where Linux reuses ports.
+        // A normal close leaves the local port in TIME_WAIT, so clients without keep-alive could use up all ports. A
+        // reset avoids that, but some applications log resets. The local application therefore gets one only if no
+        // spare port is left, and never on loopback, where Linux reuses ports.
         return !mayBeSending && !mayLeaveTimeWait.getAsBoolean();
     }
 }

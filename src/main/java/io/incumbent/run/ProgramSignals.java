@@ -33,7 +33,7 @@ public final class ProgramSignals {
     /** The signal numbers that HotSpot accepts in {@code _JAVA_SR_SIGNUM} as a replacement for SIGUSR2: 13 to 64. */
     private static final String OTHER_SIGNAL = "1[3-9]|[2-5][0-9]|6[0-4]";
 
-    /** The name of the sampler thread, which differs between JDK versions. The kernel keeps 15 characters of it. */
+    /** Matches the flight recorder's sampler thread in any JDK version. The kernel keeps 15 characters of its name. */
     private static final String SAMPLER_THREAD = "(?s)JFR (Thread )?Samp.*";
 
     private final IntPredicate forwarder;
@@ -50,7 +50,7 @@ public final class ProgramSignals {
         handleForwardedSignals(_ -> {});
     }
 
-    /** If the flight recorder already uses SIGUSR2, the JVM's handler stays in place so that profiling works. */
+    /** Skips SIGUSR2 if Java Flight Recorder already uses it, because profiling needs the JVM's own handler. */
     private static void handleForwardedSignals(IntConsumer handler) {
         FORWARDED_SIGNALS.forEach((name, number) -> {
             if (number != SIGUSR2 || !flightRecorderUsesSigusr2()) {
@@ -81,9 +81,7 @@ public final class ProgramSignals {
         });
     }
 
-    /**
-     * Exits, unless the SIGQUIT came from a tool such as jcmd, which creates an attach file before it sends the signal.
-     */
+    /** Exits, unless the SIGQUIT came from a tool such as jcmd, which creates an attach file before it signals. */
     private static void onQuit() {
         var attachFile = "/.attach_pid" + ProcessHandle.current().pid();
         if (!new File("/proc/self/cwd" + attachFile).exists() && !new File("/tmp" + attachFile).exists()) {
@@ -106,8 +104,8 @@ public final class ProgramSignals {
     }
 
     /**
-     * Returns whether the flight recorder uses SIGUSR2, and logs a warning the first time that it does. A recording can
-     * begin at any time, and a Java handler cannot tell who sent a signal.
+     * Returns whether the flight recorder uses SIGUSR2, and logs a warning the first time that it does. A Java handler
+     * cannot tell who sent a signal, so SIGUSR2 is no longer forwarded once a recording begins, which can be any time.
      */
     private boolean checkSigusr2Reserved() {
         if (!sigusr2Reserved.get() && flightRecorderUsesSigusr2() && !sigusr2Reserved.getAndSet(true)) {
@@ -140,8 +138,8 @@ public final class ProgramSignals {
     }
 
     /**
-     * Returns whether this process has a controlling terminal. In /proc/self/stat, {@code tty_nr} is the fifth field
-     * after the parenthesized command name.
+     * Returns whether this process has a controlling terminal. In /proc/self/stat, the fifth field after the
+     * parenthesized command name is {@code tty_nr}, which is 0 without a terminal.
      */
     private static boolean hasTerminal() {
         try {

@@ -20,6 +20,7 @@ record IntakeResponses(StandbyPolicy policy, int retryAfterSeconds) {
     Optional<Problem> toProblem(IntakeResult result) {
         return switch (result) {
             case IntakeResult.Accepted _, IntakeResult.Duplicate _, IntakeResult.Challenged _ -> Optional.empty();
+            // With the policy REJECT, a standby responds with 200 and "rejected", so that the sender does not retry.
             case IntakeResult.Rejected _ when policy == StandbyPolicy.REJECT -> Optional.empty();
             case IntakeResult.Rejected(var reason) ->
                 Optional.of(retryable(

@@ -87,7 +87,7 @@ final class PostgresChecks implements Check {
             results.accept(Result.skipped(name(), "The other PostgreSQL checks need a connection."));
             results.accept(Result.skipped(GROUP, "The instances are listed in PostgreSQL."));
         } finally {
-            // The Redis checks wait for these values. This has no effect on a value that has been read.
+            // Unblock the Redis checks, which wait for these values. A future that is complete keeps its value.
             databaseId.complete(Optional.empty());
             redisReplicas.complete(0);
         }

@@ -73,7 +73,7 @@ public final class LocalInstance {
         int port = setting(prefix + "." + portKey).map(Integer::valueOf).orElse(defaultPort);
         var host = connectableHost(setting(prefix + ".host").orElse(DEFAULT_HOST));
         try {
-            // The second constructor adds brackets to an IPv6 address, but rejects underscores.
+            // URI's multi-argument constructor adds brackets to an IPv6 address, but rejects a host with underscores.
             return host.contains("_")
                     ? new URI(scheme + "://" + host + ":" + port + "/")
                     : new URI(scheme, null, host, port, "/", null, null);
@@ -84,12 +84,16 @@ public final class LocalInstance {
 
     /** @throws ConfigurationException if a configuration file cannot be read */
     static Optional<String> setting(String key) {
-        return new ConfigFiles(Path.of(""), System.getenv()).setting(key);
+        return configFiles().setting(key);
+    }
+
+    private static ConfigFiles configFiles() {
+        return new ConfigFiles(Path.of(""), System.getenv());
     }
 
     /**
      * Returns the group that the settings select. Returns empty in a shell without the instance's settings, where a
-     * command means the local instance, whatever its group is.
+     * command applies to the local instance regardless of its group.
      */
     static Optional<String> group() {
         return setting(GROUP_KEY).or(() -> hasInstanceSettings() ? Optional.of("default") : Optional.empty());
@@ -97,19 +101,18 @@ public final class LocalInstance {
 
     /** Returns whether an instance is known to use the database that the settings name, if they name one. */
     public static boolean hasSameDatabaseSettings(Listener.Instance instance) {
-        return DatabaseLocation.of(new ConfigFiles(Path.of(""), System.getenv())::setting)
+        return DatabaseLocation.of(configFiles()::setting)
                 .matches(
                         instance.id(),
                         instance.leadership().path("databaseFingerprint").asText());
     }
 
-    /** Fails if the user may believe that a file selects the installation, although that file is not read. */
+    /** Fails if the group, database URL or schema is set only in a file that is not read, and so has no effect. */
     public static void requireNoIgnoredSelection() {
-        new ConfigFiles(Path.of(""), System.getenv())
-                .requireNotIgnored(List.of(GROUP_KEY, DataSourceUrl.MAIN_KEY, "incumbent.schema.name"));
+        configFiles().requireNotIgnored(List.of(GROUP_KEY, DataSourceUrl.MAIN_KEY, "incumbent.schema.name"));
     }
 
-    /** An instance reads the files in the working directory, but {@code incumbent run} and its commands do not. */
+    /** Fails if working directory files, which an instance reads but {@code run} ignores, select another election. */
     public static void requireIndependenceOfWorkingDirectory(String group) {
         var other = setting(GROUP_KEY).filter(name -> !name.equals(group));
         if (other.isPresent()) {
@@ -149,11 +152,12 @@ public final class LocalInstance {
         HttpResult response;
         try {
             response = http.get(url);
-            if (response.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+            if (response.status() == HttpURLConnection.HTTP_NOT_FOUND) { // An observer has no such health group.
                 return observerHealth(http.get(url.resolve("/q/health/live")));
             }
         } catch (IOException e) {
-            // An instance that has just frozen still has a recent heartbeat in PostgreSQL.
+            // After NOTHING_OF_THIS_GROUP, the caller checks the heartbeat in PostgreSQL. An instance that has just
+            // frozen would pass that check, so a timeout is reported as unhealthy.
             return HttpConnector.isTimeout(e) ? ProbeResult.UNHEALTHY : ProbeResult.NOTHING_OF_THIS_GROUP;
         }
         var health = Listener.healthData(response);
@@ -168,12 +172,12 @@ public final class LocalInstance {
         return response.status() == HttpURLConnection.HTTP_OK ? ProbeResult.HEALTHY : ProbeResult.UNHEALTHY;
     }
 
-    /** Settings that select another group than the observer's own belong to an instance on the same host. */
     private static ProbeResult observerHealth(HttpResult liveness) {
         var data = liveness.json().at("/checks/0/data");
         if (!data.has("observer")) {
             return ProbeResult.NOTHING_OF_THIS_GROUP;
         }
+        // If the settings select another group than the observer's, they describe an instance on the same host.
         var otherGroup = setting(GROUP_KEY)
                 .filter(group -> !group.equals(data.path("group").asText()));
         return otherGroup.isPresent() ? ProbeResult.NOTHING_OF_THIS_GROUP : ProbeResult.OBSERVER;

@@ -112,8 +112,8 @@ public final class Options {
             case RETRY -> retry();
             // The command validates the name, so that its error can list the tests.
             case SMOKE_TEST -> List.of(positionals("NAME", "The test to run."));
-            case COPY_TO -> List.of(positional("DIRECTORY", true, "The directory to write to."));
-            case HELP -> List.of(positional("COMMAND", false, "The command to show the help for."));
+            case COPY_TO -> List.of(positional("DIRECTORY", /* required= */ true, "The directory to write to."));
+            case HELP -> List.of(positional("COMMAND", /* required= */ false, "The command to show the help for."));
             case MIGRATE, COMPLETION, VERSION -> List.of();
         };
     }
@@ -130,7 +130,7 @@ public final class Options {
 
     private static List<ArgSpec> signals() {
         return List.of(
-                positional("ID", false, "The ID of the signal to show."),
+                positional("ID", /* required= */ false, "The ID of the signal to show."),
                 choice(
                         STATUS,
                         "STATUS",
@@ -144,8 +144,8 @@ public final class Options {
 
     private static List<ArgSpec> queue() {
         return List.of(
-                positional("ACTION", false, "pause, resume or delete."),
-                positional(1, "ID", false, "The ID of the signal to delete."),
+                positional("ACTION", /* required= */ false, "pause, resume or delete."),
+                positional(1, "ID", /* required= */ false, "The ID of the signal to delete."),
                 text(SOURCE, "SOURCE", "Pause, resume or delete only this source."),
                 text(KEY, "KEY", "Delete the signal with exactly this key."),
                 choice(
@@ -163,7 +163,7 @@ public final class Options {
 
     private static List<ArgSpec> retry() {
         return List.of(
-                positional("ID", false, "The signal ID, as shown by 'incumbent signals'."),
+                positional("ID", /* required= */ false, "The signal ID, as shown by 'incumbent signals'."),
                 text(KEY, "KEY", "Retry the signal with exactly this key, such as the provider's event ID."),
                 choice(STATUS, "STATUS", "Retry all signals with this status", List.of("DEAD", "FAILED", "COMPLETED")),
                 text(SOURCE, "SOURCE", "Retry only signals from this source."),
@@ -222,7 +222,8 @@ public final class Options {
     }
 
     private static ArgSpec instance() {
-        return positional("INSTANCE", true, "The name or ID of the instance, or a unique prefix of the ID.");
+        return positional(
+                "INSTANCE", /* required= */ true, "The name or ID of the instance, or a unique prefix of the ID.");
     }
 
     private static OptionSpec reason() {

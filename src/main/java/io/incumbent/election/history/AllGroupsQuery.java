@@ -25,6 +25,7 @@ public final class AllGroupsQuery {
      * What is stored about one group.
      *
      * @param history only the newest entry of the snapshot's term, which shows whether the group is idle
+     * @param claimBlocker the process ID of a PostgreSQL backend that keeps the group from electing a leader
      */
     public record Group(
             String name,
@@ -47,9 +48,10 @@ public final class AllGroupsQuery {
         Function<String, Long> latestTerm =
                 name -> snapshots.apply(name).term().map(TermRow::term).orElse(0L);
         var groups = new EachGroup(names.stream().collect(Collectors.toMap(name -> name, latestTerm)));
+        // The history is paged newest first, so the page that follows NEXT_TERM begins in the snapshot's term.
         var history = runner.queryEach(
                 groups,
-                PostgresLeadershipQueries.historyStatement(Column.NAME, Filter.NONE, Column.NEXT_TERM, 1),
+                PostgresLeadershipQueries.historyStatement(Column.NAME, Filter.NONE, Column.NEXT_TERM, /* limit= */ 1),
                 PostgresLeadershipQueries::readEntry);
         var runs = runner.queryEach(
                 groups,

@@ -77,8 +77,8 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
     /**
      * Whether an instance could ride through a PostgreSQL outage. Earlier releases report at most the obstacle.
      *
-     * @param obstacle why it could not
-     * @param warning why that would be unsafe
+     * @param obstacle why it could not ride through
+     * @param warning why a ride-through would be unsafe
      * @param state the verdict for the metrics, or empty if no ride-through is expected of it
      */
     public record RideThroughRow(Optional<String> obstacle, Optional<String> warning, Optional<String> state) {}

@@ -66,7 +66,7 @@ public final class CommandExecutor implements Consumer<Command> {
             case Command.AcquireLease(var bid, var record, var timeout) ->
                 submit(CallKind.LEASE_GRANT, timeout, () -> stores.lease().acquire(bid, record, timeout), result -> {
                     var response = result.orElse(new LeaseResponse.Failed());
-                    if (record.isEmpty()) { // This was a bid, not a renewal.
+                    if (record.isEmpty()) { // Without a term there is no record, so this was a bid, not a renewal.
                         prepareClaimIfRenewalOverdue(bid, response);
                     }
                     return new Event.LeaseResponded(bid, sentAt, response);
@@ -87,7 +87,7 @@ public final class CommandExecutor implements Consumer<Command> {
                         result -> new Event.LeaseRead(bid, result.orElse(ReadResponse.FAILED)));
             case Command.ClaimTerm claim -> {
                 // Open the read-back connection first, to avoid claiming a term that cannot be verified.
-                var prepare = Executors.callable(() -> stores.terms().prepareReadBack(claim.bid()), true);
+                var prepare = Executors.callable(() -> stores.terms().prepareReadBack(claim.bid()), /* result= */ true);
                 var deadline = Deadline.after(claim.timeout(), sentAt);
                 stores.calls()
                         .submit(
@@ -125,7 +125,7 @@ public final class CommandExecutor implements Consumer<Command> {
                 releases.start(
                         CallKind.TERM,
                         timeout,
-                        Executors.callable(() -> stores.terms().release(bid, reason, successor), true),
+                        Executors.callable(() -> stores.terms().release(bid, reason, successor), /* result= */ true),
                         new Event.TermReleased(bid));
             case Command.ReleaseLease(var bid, var successor, var timeout) ->
                 releases.start(
@@ -136,10 +136,7 @@ public final class CommandExecutor implements Consumer<Command> {
         }
     }
 
-    /**
-     * Warms up the claim statements if the leader is overdue, because this instance may soon take over. This happens at
-     * most once per bid.
-     */
+    /** Warms up the claim statements, once per bid, if the leader is overdue and this instance may soon take over. */
     private void prepareClaimIfRenewalOverdue(Bid rejectedBid, LeaseResponse response) {
         if (response instanceof LeaseResponse.Rejected rejected
                 && timing.isRenewalOverdue(rejected.remaining())

@@ -2,7 +2,10 @@ package io.incumbent.election.protocol;
 
 import io.incumbent.platform.time.Deadline;
 
-/** What a leader knows about its latest renewal in one store. */
+/**
+ * What a leader knows about its latest renewal of the <i>record</i> (the lease or the term) in one store. While a store
+ * is failing, a leader that must yield sends it reads instead of renewals, to learn when it responds again.
+ */
 public sealed interface RenewalState {
 
     /** The store granted the renewal. */
@@ -45,11 +48,12 @@ public sealed interface RenewalState {
     /**
      * Returns the state after a failed renewal.
      *
-     * @param mustYield whether this leader is about to be replaced
+     * @param mustYield whether a standby should take over, because the validity period has ended or after a veto
      */
     default RenewalState afterFailure(boolean mustYield, Timing timing, long now) {
         return switch (this) {
             case Granted _, Failed _ -> new Failed();
+            // The store serves reads, so this renewal may have reached it and extended the record.
             case Pending _, Yielding _ -> mustYield ? yielding(timing, now) : new Failed();
         };
     }
@@ -57,11 +61,10 @@ public sealed interface RenewalState {
     default RenewalState afterRead(ReadResponse response, Timing timing, long now) {
         return switch (this) {
             case Granted _, Pending _ -> this;
-            // The record may be the result of an unconfirmed renewal, so let the standbys bid first.
             case Yielding yielding
             when response == ReadResponse.HELD && !yielding.expiry().hasPassed(now) ->
-                yielding.deferringToStandbys(now, timing);
-            case Yielding(var _, var retryAt) when !retryAt.hasPassed(now) -> this;
+                yielding.deferringToStandbys(now, timing); // An unconfirmed renewal may be what holds the record.
+            case Yielding(var _, var retryAt) when !retryAt.hasPassed(now) -> this; // The standbys may still bid.
             case Failed _, Yielding _ -> response == ReadResponse.FAILED ? this : new Pending();
         };
     }

@@ -18,15 +18,15 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Exchanges the messages about consent through Redis. A message that cannot be parsed is ignored. */
+/** Exchanges ride-through consent requests and replies through Redis. A message that cannot be parsed is ignored. */
 public final class RedisConsents implements ConsentStore {
 
-    // The positions in the mailbox that both scripts return.
+    // The scripts REQUEST_CONSENT and READ_MAILBOX both return the mailbox as a list of these fields.
     private static final int REQUEST_INDEX = 0;
     private static final int REPLIES_INDEX = 1;
     private static final int RELEASED_BID_INDEX = 2;
 
-    // These patterns parse the output of the two format methods.
+    // These patterns parse the output of the two format methods. In a veto, <number> is the request's firstNumber.
     private static final Pattern REQUEST = Pattern.compile("(?<bid>\\S+) (?<term>\\d{1,18}) (?<number>\\d{1,18})"
             + " (?<first>\\d{1,18}) (?<ttl>\\d{1,7}) (?<interval>\\d{1,7}) (?<trusted>\\d{1,7})");
     private static final Pattern REPLY = Pattern.compile(
@@ -72,7 +72,7 @@ public final class RedisConsents implements ConsentStore {
     private Request script(String source) {
         return Request.cmd(Command.EVAL)
                 .arg(source)
-                .arg(2)
+                .arg(2) // The number of keys.
                 .arg(keys.lease())
                 .arg(keys.term())
                 .arg(databaseId.get());

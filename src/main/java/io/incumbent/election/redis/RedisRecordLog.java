@@ -26,7 +26,7 @@ public record RedisRecordLog(
      * @param cachedTermProblem why the cached term was ignored, or an empty string if it was not
      */
     void logAnomalies(LeaseValue value, Optional<LeaseHolder> holder, String cachedTermProblem) {
-        holder.ifPresent(leaseHolder -> logUnexpectedHolder(value, leaseHolder));
+        holder.ifPresent(leaseHolder -> logIfUnexpected(value, leaseHolder));
         if (cachedTermProblem.equals("unreadable") && repeatLimit.shouldLog(cachedTermProblem)) {
             LOG.warn(LogMessage.of("ignoring an unreadable copy of the term in Redis. PostgreSQL also stores"
                             + " the term, and the next lease renewal or election will overwrite the copy.")
@@ -55,7 +55,7 @@ public record RedisRecordLog(
         }
     }
 
-    private void logUnexpectedHolder(LeaseValue value, LeaseHolder holder) {
+    private void logIfUnexpected(LeaseValue value, LeaseHolder holder) {
         switch (holder.origin()) {
             case GROUP -> {}
             case OTHER_DATABASE -> {

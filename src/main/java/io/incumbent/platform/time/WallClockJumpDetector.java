@@ -40,8 +40,8 @@ public final class WallClockJumpDetector {
         if (previous == null) {
             return Optional.empty();
         }
-        var elapsed = Duration.ofNanos(after - previous.before());
-        var ahead = Duration.between(previous.wall(), wall).minus(elapsed);
+        var maxElapsed = Duration.ofNanos(after - previous.before());
+        var ahead = Duration.between(previous.wall(), wall).minus(maxElapsed);
         return Optional.of(ahead).filter(jump -> jump.compareTo(tolerance) > 0);
     }
 }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The earliest and the latest time, on the database's clock, at which an invocation can have begun. The hosts' wall
- * clocks are never used, because they may disagree.
+ * The earliest and the latest time, on the database's clock, at which an {@code incumbent run} process can have
+ * started. The hosts' wall clocks are never used, because they may disagree.
  */
 public record InvocationTime(Instant earliest, Instant latest) {
 

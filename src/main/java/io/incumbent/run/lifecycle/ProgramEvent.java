@@ -51,7 +51,7 @@ public sealed interface ProgramEvent {
         /** Returns the event, or empty while a handover may still succeed. */
         public static Optional<NoSuccessor> of(WorkMonitor work, LeadershipState leadership) {
             if (leadership.hasStoreOutage()) {
-                return Optional.of(new NoSuccessor(false));
+                return Optional.of(new NoSuccessor(/* canElect= */ false));
             }
             boolean canElect =
                     leadership.allowedByOperator() && leadership.pause().isEmpty();
@@ -65,7 +65,7 @@ public sealed interface ProgramEvent {
     /** The response to {@link ProgramCommand.RecordRun} or {@link ProgramCommand.ReadRuns}. */
     record RunsChecked(RunDecision decision) implements ProgramEvent {}
 
-    /** The runs could not be checked. An attempt to record a run may have taken effect nevertheless. */
+    /** A {@code RecordRun} or {@code ReadRuns} command failed. The run may have been recorded nevertheless. */
     record CheckFailed(String cause) implements ProgramEvent {}
 
     /** The response to {@link ProgramCommand.RecordResult}. */
@@ -76,13 +76,13 @@ public sealed interface ProgramEvent {
      *
      * @param deadlineExpired whether the supervisor killed the program because the validity period ended
      * @param jobFinished whether a job's first process exited on its own, even if other processes were stopped later
-     * @param leftoversKilled whether such processes were stopped
+     * @param leftoversKilled whether processes that outlived the job's first process were stopped
      */
     record Exited(int exitCode, boolean deadlineExpired, boolean jobFinished, boolean leftoversKilled)
             implements ProgramEvent {
 
         public Exited(int exitCode, boolean deadlineExpired) {
-            this(exitCode, deadlineExpired, false, false);
+            this(exitCode, deadlineExpired, /* jobFinished= */ false, /* leftoversKilled= */ false);
         }
     }
 }

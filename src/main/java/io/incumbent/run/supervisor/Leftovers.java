@@ -21,7 +21,7 @@ final class Leftovers {
 
     private final List<ProcessHandle> processes =
             ProcessHandle.current().descendants().toList();
-    private final List<String> names = new ArrayList<>();
+    private final List<String> names = new ArrayList<>(); // Of the first MAX_REPORTED_PROCESSES processes only.
 
     Leftovers() {
         for (int i = 0; i < Math.min(processes.size(), ProcessTree.MAX_REPORTED_PROCESSES); i++) {
@@ -31,7 +31,7 @@ final class Leftovers {
 
     /** Returns the name without the arguments, which may contain secrets. */
     private static String nameOf(ProcessHandle process) {
-        // The + operator is linked on first use, which would delay SIGKILL.
+        // Avoid string concatenation with +, because the JVM links it on first use, which would delay SIGKILL.
         try (var file = new FileInputStream(String.join("/", "/proc", Long.toString(process.pid()), "comm"))) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (IOException _) {
@@ -45,15 +45,16 @@ final class Leftovers {
 
     /** Returns the line to log, or empty if there are no processes other than idle helpers. */
     Optional<String> describe() {
-        if (processes.size() == names.size() && IDLE_HELPERS.containsAll(names)) {
+        int unnamed = processes.size() - names.size();
+        if (unnamed == 0 && IDLE_HELPERS.containsAll(names)) {
             return Optional.empty();
         }
         var list = new StringJoiner(", ");
         for (int i = 0; i < names.size(); i++) {
             list.add(processes.get(i).pid() + " (" + names.get(i).replaceAll("\\p{Cc}", "?") + ")");
         }
-        if (processes.size() > names.size()) {
-            list.add("and " + (processes.size() - names.size()) + " more");
+        if (unnamed > 0) {
+            list.add("and " + unnamed + " more");
         }
         return Optional.of(
                 "stopping processes that the job left running: " + list + ". Make the job wait for them or stop them.");

@@ -30,7 +30,7 @@ public record EmbeddedJson(SignalBody body) implements JsonSerializable {
         var bytes = ByteBuffer.wrap(body.bytes());
         var chunk = CharBuffer.allocate(CHUNK_LENGTH);
         while (bytes.hasRemaining()) {
-            var _ = decoder.decode(bytes, chunk.clear(), true); // It never splits a surrogate pair.
+            var _ = decoder.decode(bytes, chunk.clear(), /* endOfInput= */ true); // Never splits a surrogate pair.
             json.writeRaw(chunk.array(), 0, chunk.position());
         }
     }

@@ -50,12 +50,12 @@ public class RedisErrorMessage implements FailureMessage {
     @Override
     public Diagnosis explain(Throwable cause) {
         var errors = Causes.of(cause).filter(candidate -> !isWrapper(candidate)).toList();
-        var error = errors.stream()
+        var message = errors.stream()
                 .flatMap(candidate -> Optional.ofNullable(candidate.getMessage()).stream())
                 .findFirst()
                 .orElseGet(() -> errors.getFirst().getClass().getSimpleName());
         // Redis repeats the first 128 bytes of an unknown command, which can be a part of a password.
-        var withoutArguments = error.replaceFirst("(?s), with args beginning with:.*", "");
+        var withoutArguments = message.replaceFirst("(?s), with args beginning with:.*", "");
         var text = LogText.detail(LogText.withoutCredentials(withoutArguments));
         return diagnose(cause)
                 .with("key", "incumbent.redis.hosts")
@@ -85,6 +85,7 @@ public class RedisErrorMessage implements FailureMessage {
                             + ". Remove the password from the URL and use that setting instead. If the password in"
                             + " the URL belongs to a Sentinel, move it to incumbent.redis.sentinel-password.");
         }
+        // RedisFailure uses a placeholder for the password setting, because its name depends on the configuration.
         var general = kind.diagnosis.withFix(kind.diagnosis.fix().replace("PASSWORD_KEY", passwordKey));
         return furtherAdvice(kind, cause).map(general::withAdvice).orElse(general);
     }

@@ -23,6 +23,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
 
+    /** Found in the key of every setting that concerns Incumbent. A file may also contain unrelated keys. */
     private static final Pattern PREFIX = Pattern.compile("(?i)incumbent|quarkus");
     /** Matches an odd number of backslashes at the end of a line, which continues it on the next line. */
     private static final Pattern CONTINUED = Pattern.compile("(?<!\\\\)(\\\\\\\\)*\\\\$");
@@ -106,6 +107,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
     private static List<String> readLines(Path path) {
         try {
             var text = TextFile.withoutByteOrderMark(new String(Files.readAllBytes(path), UTF_8));
+            // Read as UTF-8, text in UTF-16 or UTF-32 has NUL characters between its letters.
             if (text.contains("\0") && PREFIX.matcher(text.replace("\0", "")).find()) {
                 int lineNumber =
                         (int) text.substring(0, text.indexOf('\0') + 1).lines().count();

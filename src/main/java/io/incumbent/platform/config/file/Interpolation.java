@@ -35,7 +35,7 @@ final class Interpolation {
                 int end = closingBrace(text, position);
                 var value = end < 0 ? Optional.<String>empty() : evaluate(text.substring(position, end));
                 if (value.isEmpty()) {
-                    return value;
+                    return Optional.empty();
                 }
                 result.append(value.get());
                 position = end + 1;
@@ -64,7 +64,7 @@ final class Interpolation {
         return switch (expression.group("operator")) {
             case "-" -> value.or(() -> apply(expression.group("operand")));
             case "+" -> value.isPresent() ? apply(expression.group("operand")) : Optional.of("");
-            default -> value;
+            default -> value; // The operator ? fails if the variable is unset. Its error message is not used.
         };
     }
 

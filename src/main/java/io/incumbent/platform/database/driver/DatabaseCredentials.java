@@ -36,7 +36,7 @@ class DatabaseCredentials implements CredentialsProvider {
     private Login current;
     private Login previous;
 
-    /** Logs the warnings here, because every command that connects to PostgreSQL creates this bean at startup. */
+    /** Also logs the login warnings, because every command that connects to PostgreSQL creates this bean at startup. */
     @Inject
     DatabaseCredentials(DatabaseConfig config, LoginWarnings warnings) {
         this(config);
@@ -49,7 +49,7 @@ class DatabaseCredentials implements CredentialsProvider {
         this.passwordFile = config.passwordFile().map(path -> new SecretFile(PASSWORD_FILE, path));
         this.current = read();
         this.previous = current;
-        warnAboutIgnoredValues(config);
+        warnAboutIgnoredFiles();
     }
 
     @Override
@@ -90,7 +90,7 @@ class DatabaseCredentials implements CredentialsProvider {
                 passwordFile.map(SecretFile::read).or(config::password));
     }
 
-    private static void warnAboutIgnoredValues(DatabaseConfig config) {
+    private void warnAboutIgnoredFiles() {
         boolean usesUrlLogin = !config.ignoreUrlCredentials();
         if (usesUrlLogin && config.usernameFile().isPresent() && PostgresUri.hasParameter(config.url(), "user")) {
             LOG.warn(USERNAME_FILE + " is ignored for incumbent.database.url. Remove the user from the URL");

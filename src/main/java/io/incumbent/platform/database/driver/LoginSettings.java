@@ -38,13 +38,13 @@ final class LoginSettings {
     static final String IGNORE_URL_CREDENTIALS = "incumbent.ignoreUrlCredentials";
 
     /**
-     * The driver's defaults, which override a URL that was written for another application. With other values, the
-     * statements of one round trip would be neither one transaction nor durable.
+     * Resets two parameters to their usual values, because a URL that was written for another application may change
+     * them. The statements of one round trip would then be neither one transaction nor durable.
      */
     private static final String SINGLE_ROUND_TRIPS = "stringtype=varchar&preferQueryMode=extended";
 
     private final String jdbcUrl;
-    private final Properties defaults;
+    private final Properties defaults; // The driver properties of the data source, before the merge.
     private final Properties properties;
     private final SslMode mode;
 
@@ -67,6 +67,7 @@ final class LoginSettings {
         this.defaults = defaults;
         this.properties = merged;
         var requested = SslMode.of(merged);
+        // As in libpq, sslmode=require in a URI verifies the server if the default CA file exists.
         boolean usesDefaultCa = requested == SslMode.REQUIRE && PostgresUri.isUri(url) && Files.exists(defaultCa);
         this.mode = raise(requested, usesDefaultCa);
         if (mode != requested) {
@@ -75,8 +76,8 @@ final class LoginSettings {
     }
 
     /**
-     * Removes the user and the password on request. The client certificate is removed only if the properties provide
-     * another one, because a server can require a certificate that all users share.
+     * Removes the user and the password if {@link #IGNORE_URL_CREDENTIALS} is set. The client certificate is removed
+     * only if the properties provide another, because a server can require a certificate that all users share.
      */
     private static String withoutIgnoredCredentials(String jdbcUrl, Properties defaults) {
         if (defaults.getProperty(IGNORE_URL_CREDENTIALS) == null) {
@@ -107,7 +108,7 @@ final class LoginSettings {
         return properties;
     }
 
-    /** Returns the protection that the connection actually gets. */
+    /** Returns the effective mode, which is weaker than {@code mode} if the socket factory skips the verification. */
     SslMode protection() {
         return mode.verifyCertificate() && acceptsAnyCertificate() ? SslMode.REQUIRE : mode;
     }
@@ -125,16 +126,17 @@ final class LoginSettings {
                 .filter(this::isSet)
                 .map(property -> property.getName() + "=" + URLEncoder.encode(value(property), UTF_8));
         var query = String.join("&", Stream.concat(kept, tls).toList());
-        // Named prepared statements are off until PoolerCheck has found that the connection is direct, and has applied
-        // this threshold. A threshold of -1 counts as 1, because it would split round trips.
+        // prepareThreshold=0 turns named prepared statements off. PoolerCheck applies directThreshold instead if it
+        // finds no pooler. A configured threshold of -1 counts as 1, because it would split round trips.
         int directThreshold = Math.abs(PREPARE_THRESHOLD.getInt(properties));
         return "%s?%s&%s&prepareThreshold=0&%s=%d"
                 .formatted(location, query, SINGLE_ROUND_TRIPS, LoginDriver.DIRECT_THRESHOLD, directThreshold);
     }
 
-    /** An unknown parameter is dropped too, because it may be the rest of a password that contains an ampersand. */
+    /** Drops credentials and the parameters that {@link #address} adds itself. */
     private static boolean isPassedToDriver(String parameter) {
         var name = parameter.split("=", 2)[0];
+        // An unknown parameter may be the rest of a password that contains an ampersand.
         boolean isKnown = PGProperty.forName(name) != null || name.matches("(?i)host|port|dbname");
         return isKnown && !parameter.matches("(user|password|sslpassword|sslmode|sslfactory|prepareThreshold)=.*");
     }
@@ -155,7 +157,7 @@ final class LoginSettings {
         }
         var unused = new ArrayList<String>();
         Stream.of(SSL_ROOT_CERT, SSL_CERT, SSL_KEY).filter(this::isSet).forEach(file -> unused.add(file.getName()));
-        if (mode != protection()) {
+        if (mode != protection()) { // The socket factory skips the verification that the mode calls for.
             unused.add("sslmode=" + mode.value);
         }
         if (!unused.isEmpty() && (mode == SslMode.DISABLE || hasCustomFactory())) {

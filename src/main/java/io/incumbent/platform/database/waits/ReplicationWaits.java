@@ -17,19 +17,20 @@ import org.postgresql.util.PSQLWarning;
  * Limits the number of commits that wait for a synchronous standby. No timeout ends such a wait, and canceling it would
  * make an unreplicated write visible.
  *
- * <p>Abandoning a commit closes its connection, so the waiting backends can only pile up through new connections. A
- * connection that is opened during a stall therefore rejects durable writes until the stall is over. It queries the
- * server before each attempt, so the first write after a recovery or a failover succeeds.
+ * <p>A client that abandons a commit closes its connection, but the backend keeps waiting. Waiting backends can thus
+ * pile up only through new connections, so a connection that is opened during such a stall rejects durable writes. It
+ * queries the server before each attempt, so the first write after a recovery or a failover succeeds.
  */
 public final class ReplicationWaits {
 
     /**
-     * Finds an overdue commit by this role in Incumbent's schema. Other applications may wait for a stricter
-     * acknowledgment, and PgBouncer does not reliably forward the application name.
+     * Finds an overdue commit of Incumbent's, because other applications may wait for a stricter acknowledgment. It is
+     * recognized by its role and its locks in this schema, since PgBouncer does not reliably forward the application
+     * name. Locking the dummy relation {@code route} makes a pooler send the query to the primary.
      *
-     * <p>If there is one, the query takes a transaction ID, so that its end writes a WAL record. A standby that has
-     * just become synchronous releases the waiting commits only with its next reply, which takes up to ten seconds on
-     * an idle server.
+     * <p>A standby that has just become synchronous releases the waiting commits only with its next reply, which takes
+     * up to ten seconds on an idle server. To prompt that reply, the query takes a transaction ID if it finds a commit,
+     * so that the end of its transaction writes a WAL record.
      */
     private static final String FIND_OVERDUE_COMMIT = """
             SELECT a.pid, set_config('synchronous_commit', 'off', true), pg_current_xact_id()
@@ -42,6 +43,7 @@ public final class ReplicationWaits {
                               WHERE l.mode = 'RowExclusiveLock' AND own.oid = to_regclass('leadership'))
              LIMIT 1 FOR KEY SHARE OF route""";
 
+    /** The connections on which a stall is suspected, each with the time after which a waiting commit is overdue. */
     private static final Map<BaseConnection, Duration> SUSPECTED = Collections.synchronizedMap(new WeakHashMap<>());
 
     private ReplicationWaits() {}

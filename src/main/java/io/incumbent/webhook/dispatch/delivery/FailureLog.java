@@ -22,7 +22,6 @@ final class FailureLog {
     private final LogRateLimiter warningLimit;
     private volatile boolean warnedSinceLastSuccess;
 
-    /** @param targetName the name of the target in log messages */
     FailureLog(String targetName, Ticker ticker) {
         this.targetName = targetName;
         this.warningLimit = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
@@ -44,13 +43,10 @@ final class FailureLog {
         }
     }
 
-    /**
-     * Returns whether to log a warning for a failure. Connection failures always qualify, and other failures only on a
-     * signal's first attempt. A response with Retry-After is treated as throttling and never qualifies.
-     */
     private static boolean shouldWarn(ClaimedSignal signal, SendResult result) {
         return switch (result) {
             case SendResult.NotConnected _ -> true;
+            // Other failures are reported only on a signal's first attempt. Retry-After is throttling, not a failure.
             case SendResult.NoResponse _ -> signal.isFresh();
             case SendResult.Response response ->
                 signal.isFresh() && response.retryAfter().isEmpty();

@@ -14,7 +14,7 @@ public final class FieldNameEscapes {
 
     private FieldNameEscapes() {}
 
-    /** Unescapes the surrogates in all names. Spaces follow a shortened name, so every token keeps its position. */
+    /** Unescapes the surrogates in all names in place. Spaces after the closing quote keep every token's position. */
     public static void unescapeSurrogates(char[] json, int length) {
         for (int i = 0; i < length; i++) {
             if (json[i] != '"') {
@@ -44,12 +44,12 @@ public final class FieldNameEscapes {
         int read = start;
         int write = start;
         while (read <= closingQuote) {
-            char escaped = read + ESCAPE_LENGTH <= closingQuote ? decodeEscape(json, read) : 0;
-            if (Character.isSurrogate(escaped)) {
-                json[write++] = escaped;
+            char decoded = read + ESCAPE_LENGTH <= closingQuote ? decodeEscape(json, read) : 0;
+            if (Character.isSurrogate(decoded)) {
+                json[write++] = decoded;
                 read += ESCAPE_LENGTH;
             } else {
-                int count = json[read] == '\\' ? 2 : 1;
+                int count = json[read] == '\\' ? 2 : 1; // An escaped backslash does not begin another escape.
                 System.arraycopy(json, read, json, write, count);
                 read += count;
                 write += count;

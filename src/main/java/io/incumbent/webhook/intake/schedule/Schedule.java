@@ -66,7 +66,7 @@ record Schedule(String name, String expression, Missed missed, Concurrency concu
     }
 
     Duration timeUntilNext(Instant now) {
-        return times.next(now).map(next -> Duration.between(now, next)).orElseThrow();
+        return Duration.between(now, times.next(now).orElseThrow());
     }
 
     private List<Instant> latestOccurrences(int limit, Instant after, Instant until) {
