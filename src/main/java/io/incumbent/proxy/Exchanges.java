@@ -24,14 +24,14 @@ final class Exchanges {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
-    /** The leader returns a forwarded request after this time, so that the sender counts it as waiting. */
+    /** After this wait, the leader returns a forwarded request (HTTP 421), so that it waits in its sender's queue. */
     private static final Duration MAX_FORWARDED_WAIT = Duration.ofMillis(250);
 
     /** A client that has closed its side has probably given up, so its request must not be executed much later. */
     private static final Duration MAX_HALF_CLOSED_WAIT = Duration.ofSeconds(1);
 
-    /** How long another proxy's report of a half-full queue counts. It is repeated with every attempt. */
-    private static final Duration REPORT_LIFETIME = Duration.ofSeconds(1);
+    /** A standby whose queue is half full reports that in each request that it forwards. A report lasts this long. */
+    private static final Duration HALF_FULL_REPORT_LIFETIME = Duration.ofSeconds(1);
 
     private final EventLoop loop;
     private final Routes routes;
@@ -83,7 +83,7 @@ final class Exchanges {
             return;
         }
         if (request.isFromHalfFullQueue()) {
-            standbyHalfFullUntil = Deadline.after(REPORT_LIFETIME, System.nanoTime());
+            standbyHalfFullUntil = Deadline.after(HALF_FULL_REPORT_LIFETIME, System.nanoTime());
         }
         if (isOverRequestLimit() && !halfClosed.isEmpty()) {
             // Make room by dropping a request whose client has probably left. The abort calls onFinished immediately.
@@ -257,7 +257,10 @@ final class Exchanges {
         metrics.setLoad(--openRequests, queue.size());
     }
 
-    /** The queue is half full when it holds as many requests as can still be admitted, or half the memory is used. */
+    /**
+     * The queue has no capacity of its own, but can grow until the limit on open requests is reached. It is therefore
+     * half full when it holds as many requests as can still be admitted, or when half the memory is used.
+     */
     private boolean isQueueHalfFull() {
         return !queue.isEmpty() && (queue.size() >= limits.requests() - openRequests || memory.isHalfFull());
     }

@@ -8,12 +8,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Holds the waiting requests, and releases them gradually. A burst would overflow the listen backlog of a
- * small server, whose kernel would then stall or reset connections that already carry a request.
+ * Holds the waiting requests, and releases them gradually. A burst would overflow the listen backlog of a small server,
+ * whose kernel would then stall or reset connections that already carry a request. The <em>window</em> therefore limits
+ * how many released requests are in progress. It grows over time, and starts over whenever a request has to wait.
  */
 final class WaitQueue<T> {
 
-    /** How many released requests may be in progress at first. Python's servers have a default backlog of 5. */
+    /** Fits the default backlog of Python's servers, which is 5. */
     private static final int INITIAL_WINDOW = 4;
 
     /** The window keeps doubling, because an application with slow responses needs more concurrency. */
@@ -24,7 +25,7 @@ final class WaitQueue<T> {
     private final LinkedHashSet<T> waiting = new LinkedHashSet<>();
     private final Set<T> released = new HashSet<>();
 
-    /** When the window began to grow. Each request that has to wait restarts it. */
+    /** When the window began to grow, or empty if the next release starts a new window. */
     private OptionalLong releasingSince = OptionalLong.empty();
 
     /** Adds a request. One that could not be sent after its release keeps its place at the front. */

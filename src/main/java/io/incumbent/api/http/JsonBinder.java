@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  */
 public final class JsonBinder {
 
-    /** Enough for the largest valid request, a claim with 10,000 sources. Each token takes about 100 bytes. */
+    /** Enough for the largest valid request, a claim with 10,000 sources. A token takes about 100 bytes of heap. */
     private static final int MAX_TOKENS = 12_000;
 
     /** The symbol table and per-thread buffers are disabled, so that requests cannot leave data in memory. */

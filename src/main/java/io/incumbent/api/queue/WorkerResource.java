@@ -48,8 +48,8 @@ class WorkerResource {
     /** The Retry-After value on a standby. It gives a load balancer time to route requests to the leader. */
     private static final int LEADER_RETRY_SECONDS = 1;
 
-    /** Limits the source names of all claims in progress, which take about 200 bytes each. */
-    private final RequestQuota sourceNames = new RequestQuota(2048);
+    /** Limits the total number of source names in the claim requests in progress. A name takes about 200 bytes. */
+    private final RequestQuota sourceNameQuota = new RequestQuota(2048);
 
     private final ClaimStore claims;
     private final SignalQueries signals;
@@ -82,7 +82,7 @@ class WorkerResource {
         var responseEnded = RequestQuota.whenResponseEnds(context);
         var body = bodies.read(context.request(), ClaimRequest.class);
         body.requireKnownSources(knownSources::canReceiveSignals);
-        sourceNames.take(body.sources().map(List::size).orElse(0), responseEnded);
+        sourceNameQuota.take(body.sources().map(List::size).orElse(0), responseEnded);
         if (isDeliveredByPush(body.sources())) {
             var detail = "These signals are pushed to a delivery target, so pull workers cannot claim them.";
             return Problem.of(409, "delivered-by-push", detail).toResponse();
@@ -93,6 +93,7 @@ class WorkerResource {
                 .orElseGet(() -> SourceSelection.except(sourcesConfig.namesWithTarget()));
         return switch (claims.claim(ClaimToken.newOwner(), body.max(), sources, body.lease())) {
             case ClaimStore.ClaimResult.Claimed(var claimed, var _, var _) -> {
+                // This releases only the memory reserved for the bodies. The worker keeps its claims.
                 var _ = responseEnded.thenRun(() -> claims.release(claimed));
                 var items = claimed.stream().map(ClaimedItem::of).toList();
                 yield Response.ok(Map.of("signals", items)).build();

@@ -30,12 +30,12 @@ public final class StartupSettings {
         System.setProperty("quarkus.config.profile.parent", "run");
     }
 
-    /** Uses the settings of {@code incumbent run}, whose working directory belongs to the supervised program. */
+    /** Activates the {@code run} profile and ignores the working directory, whose files belong to the program. */
     public static void useRunSettings() {
         // A native binary resolves the working directory lazily. Resolve it now, before user.dir is changed.
         var workingDirectory = Path.of("").toAbsolutePath();
         useRunProfile();
-        // Quarkus looks for .env and config/application.properties in this directory.
+        // Quarkus looks for .env and config/application.properties in user.dir, so make sure that it finds neither.
         System.setProperty("user.dir", ConfigFiles.NO_DIRECTORY);
         checkConfigFiles(() -> {
             var files = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());

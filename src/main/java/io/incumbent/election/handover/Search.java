@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, List<Failure> failures) {
 
-    /** Exceeds the minimum time between two bids, so that the standby can bid as soon as the lease is released. */
+    /** Bids have a minimum interval. This exceeds it, so the standby can bid as soon as the lease is released. */
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(75);
 
     private static final Duration MAX_BACKOFF = INITIAL_BACKOFF.multipliedBy(16);
@@ -45,8 +45,8 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     }
 
     /**
-     * Chooses the standby with the best rank, and among equals the one that confirmed most recently. Without a
-     * confirmed standby, the search ends only if no other instance is alive and the request has no explicit timeout.
+     * Chooses the standby with the best rank, and among equals the one that confirmed most recently. If no standby
+     * has confirmed, the search continues while a candidate is alive, or if the request has an explicit timeout.
      */
     Choice choose(Standbys standbys, StepDownRequest request, Duration renewInterval, long now) {
         var order = Comparator.comparing(standbys::rankOf, Rank.order(renewInterval));
@@ -65,12 +65,12 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     }
 
     private boolean isCandidate(String instance, Standbys standbys, StepDownRequest request, Duration renewInterval) {
-        // The poll that began a failback may have missed the latest failure.
+        // A failback must skip a standby whose work failed recently, and the poll that began it may have missed that.
         boolean backingOff =
                 request.isFailback() && standbys.rankOf(instance).failures().isBackingOff(renewInterval);
-        boolean hasFailed =
+        boolean failedInSearch =
                 failures.stream().anyMatch(failure -> failure.instance().equals(instance));
-        return request.allowsSuccessor(instance) && !backingOff && !hasFailed;
+        return request.allowsSuccessor(instance) && !backingOff && !failedInSearch;
     }
 
     boolean hasMaxBackoff() {

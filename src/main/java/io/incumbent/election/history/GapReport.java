@@ -12,9 +12,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Tracks why this instance saw no leader, and writes the cause to the history as soon as PostgreSQL is available. The
- * election thread updates the report after each step. Nothing is written for a gap with an unknown cause, so another
- * instance can still supply one.
+ * Tracks each <em>gap</em>, a period in which this instance saw no leader, and writes its cause to the history as soon
+ * as PostgreSQL is available. The election thread updates the report after each step. Nothing is written for a gap with
+ * an unknown cause, so another instance can still supply one.
  */
 public final class GapReport implements BlockingTask.Action {
 

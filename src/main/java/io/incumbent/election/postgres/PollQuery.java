@@ -41,8 +41,8 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optio
     private static final SqlStatement REJECT_COMMAND = SqlStatement.load(FILE, "reject_command");
 
     Poll poll(Connection connection, Set<Long> rejectedCommands, Optional<String> nominee) throws SQLException {
-        // There is one row per pending step-down command, and all other columns are the same in every row. The mapper
-        // accumulates the commands, so the result for the last row is complete.
+        // There is one row per pending step-down command, or one row without an ID if there is none. All other columns
+        // are the same in every row. The mapper accumulates the commands, so the result for the last row is complete.
         var stepDowns = new ArrayList<StepDown>();
         Sql.RowMapper<Poll> mapper = row -> {
             if (row.getLong("id") > 0) {
@@ -109,10 +109,10 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optio
 
     private static Membership readMembership(ResultSet row) throws SQLException {
         var members = readMembers(row);
-        var names = (String[]) row.getArray("member_prospects").getArray();
+        var prospectNames = (String[]) row.getArray("member_prospects").getArray();
         var prospects = new TreeMap<String, Membership.Prospect>();
-        for (int i = 0; i < names.length; i++) {
-            prospects.put(members.get(i).instance(), Membership.Prospect.valueOf(names[i]));
+        for (int i = 0; i < prospectNames.length; i++) {
+            prospects.put(members.get(i).instance(), Membership.Prospect.valueOf(prospectNames[i]));
         }
         return new Membership(members, prospects, row.getInt("redis_replicas"));
     }

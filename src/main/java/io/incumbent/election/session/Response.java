@@ -9,7 +9,7 @@ import java.util.Optional;
 /** A line that the instance sends. Durations are rounded down to milliseconds. */
 sealed interface Response {
 
-    /** @param period the configured leadership validity period */
+    /** Its line also lists the supported optional features. {@code period} is the leadership validity period. */
     record Attached(Duration period, String group, Duration stopTimeout) implements Response {}
 
     /** The session may work under the term. */
@@ -21,13 +21,13 @@ sealed interface Response {
     /** The session must not start work. */
     record Wait() implements Response {}
 
-    /** Asks for a request, because the response would differ from the latest one. It grants nothing. */
+    /** Prompts the client to send a request now, because it would get a different response. It grants nothing. */
     record Wake() implements Response {}
 
     /** The instance closes the connection after this line. */
     record Rejected(String reason) implements Response {}
 
-    /** The schema is part of RUN, because a session can attach before the instance has reached its database. */
+    /** Adds the database schema to RUN. ATTACHED cannot carry it, because the database may not be reachable yet. */
     default String line(Optional<String> schema) {
         return this instanceof Run && schema.isPresent()
                 ? line().concat(" schema=").concat(URLEncoder.encode(schema.get(), StandardCharsets.UTF_8))

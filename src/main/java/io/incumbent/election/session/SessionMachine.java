@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 record SessionMachine(String group, Duration period, Duration stopTimeout) {
 
-    /** The minimum time between two starts, unless a handover or a graceful detach has ended the first run. */
+    /** The minimum time between two starts, unless a handover or a graceful detach ended the earlier run. */
     static final Duration RESTART_INTERVAL = Duration.ofSeconds(1);
 
     /** The result of applying one event: the new state and the commands to execute, in order. */
@@ -33,7 +33,8 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
     Optional<Deadline> wakeAt(SessionState state, Optional<Held> held) {
         var grantDeadline =
                 switch (state.grant()) {
-                    // A waived stop timeout needs a tick of its own, which reports the work as overdue.
+                    // While the stop timeout is waived, the deadline keeps moving. Wake at the stop timeout too, to
+                    // report the work as overdue.
                     case Grant.Active active
                     when state.stopLimit() == SessionState.StopLimit.WAIVED ->
                         active.stopTimeoutAt().map(active.deadline()::earlier);
@@ -53,7 +54,7 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
         return period.dividedBy(2);
     }
 
-    /** Returns the remaining time at which a client stops its work. */
+    /** Returns how long before its deadline a client begins to stop its work. */
     Duration stopMargin() {
         return period.dividedBy(4);
     }

@@ -41,7 +41,7 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         });
     }
 
-    /** A standby is not notified when a ride-through ends, so a recent renewal overrides the standby's report. */
+    /** A standby that reports a ride-through is not notified of its end, so a recent renewal overrides the report. */
     boolean isRidingThrough(Leader current) {
         boolean renewedRecently =
                 evidence.snapshot().isPresent() && overdueRenewal(current).isEmpty();
@@ -111,10 +111,10 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         if (hasCandidate()) {
             return "If this persists, check the logs of the instances and their connections to the stores.";
         }
-        var start = evidence.job().isPresent()
+        var startAction = evidence.job().isPresent()
                 ? "Run the job again. A permanent instance would block it."
                 : "Start an instance.";
-        return standbys.actionForMissingStandby().orElse(start);
+        return standbys.actionForMissingStandby().orElse(startAction);
     }
 
     Finding leaderUnknown() {

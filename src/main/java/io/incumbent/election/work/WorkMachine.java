@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param asOf the time of the latest event
  * @param failedChecks the health checks that have failed in a row
  * @param failureCount how many failures and early exits this process has recorded
- * @param latestFailure the latest of them that counts against this instance
- * @param failuresInTerm the failures in a row within the term of the latest one
+ * @param latestFailure the latest failure that counts against this instance, which an early exit does not
+ * @param failuresInTerm the consecutive failures within the term of {@code latestFailure}
  * @param failedInEarlierTerm whether this instance already had recent failures before that term
  * @param progress the latest run that was ready for at least {@link WorkFailure#EARLY_EXIT_TIME}
  * @param failedTerm the term to hand over, which is cleared as soon as the work is ready again
@@ -46,7 +46,7 @@ public record WorkMachine(
     /**
      * How long the work has been ready in one run, up to {@link WorkFailure#RESET_TIME}.
      *
-     * @param failuresBefore the number of this instance's latest failure before the run
+     * @param failuresBefore the {@code failureCount} before the run
      */
     public record Progress(Term term, long failuresBefore, Duration readyFor) {}
 
@@ -84,8 +84,8 @@ public record WorkMachine(
     }
 
     /**
-     * Returns how long the work must be ready to have recovered from the latest failure. This process does not know how
-     * long the runs of its predecessors lasted, so it assumes the longest time for an inherited failure.
+     * Returns how long the work must be ready to have recovered, which depends on how long the failed run was ready.
+     * That is unknown for a failure inherited from an earlier process, so the longest time applies.
      */
     Duration recoveryTime() {
         return latestFailure
@@ -129,8 +129,8 @@ public record WorkMachine(
     }
 
     /**
-     * Deliveries may go to another service than the work. They therefore wait for the work to start only if it is a
-     * program with a health check.
+     * The delivery target may be a different service than the work, so deliveries normally pause only while the work is
+     * stopping. If the work is a program with a health check, they also wait until it accepts traffic.
      */
     public boolean acceptsDeliveries() {
         return checksProgram() ? run.acceptsTraffic() : run.state() != WorkState.STOPPING;
@@ -146,8 +146,8 @@ public record WorkMachine(
     public record FailedRun(long number, WorkFailure failure, boolean quick, Duration readyFor) {
 
         /**
-         * Returns the time to store, or empty if the status must ignore this failure. That is the case if a session
-         * that may be unable to announce a stop was closed after a long run.
+         * Returns {@code readyFor}, or empty if the status must ignore this failure. An older client cannot announce a
+         * stop, so if it closes its session after a long run, it may have stopped on purpose.
          */
         public Optional<Duration> storedReadyFor() {
             return failure.cause() == WorkFailure.Cause.CLOSED && !quick ? Optional.empty() : Optional.of(readyFor);

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 
 /**
  * Signals a process that has switched to another user. Containers often have CAP_SETUID, so that their entrypoint can
- * drop its privileges, but not CAP_KILL. The same capability lets a thread send the signal as that user.
+ * drop its privileges, but not CAP_KILL. CAP_SETUID also lets a thread send the signal as that user.
  */
 public final class ProcessOwner {
 
-    /** The number of the system call. The function in the C library would change the user of all threads. */
+    /** System call numbers by architecture. The C library's setresuid() would change the user of all threads. */
     private static final Map<String, Integer> SETRESUID = Map.of("amd64", 117, "aarch64", 147);
 
     private static final int UNCHANGED = -1;
@@ -32,9 +32,11 @@ public final class ProcessOwner {
         var setresuid = SETRESUID.get(System.getProperty("os.arch"));
         var owner = realUserOf(pid).filter(user -> user != 0);
         long self = Integer.toUnsignedLong(Libc.GETEUID.call());
-        if (setresuid == null
-                || owner.isEmpty()
-                || Libc.SYSCALL.call(setresuid, UNCHANGED, owner.get(), UNCHANGED) != 0) {
+        if (setresuid == null || owner.isEmpty()) {
+            return false;
+        }
+        boolean switched = Libc.SYSCALL.call(setresuid, UNCHANGED, owner.get(), UNCHANGED) == 0;
+        if (!switched) {
             return false;
         }
         try {

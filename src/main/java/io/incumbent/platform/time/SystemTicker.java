@@ -24,7 +24,7 @@ public final class SystemTicker {
         }
         try {
             var ticker = bootTime.get();
-            ticker.nanos();
+            ticker.nanos(); // Throws if the clock cannot be read.
             return ticker;
         } catch (RuntimeException | Error e) {
             // An Error occurs if the static initializer fails or if a native image was built without the downcall.

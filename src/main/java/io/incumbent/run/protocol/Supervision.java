@@ -36,8 +36,8 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
     public static final int EXIT_SPAWN_FAILED = 126;
 
     /**
-     * The exit code for an expired leadership validity period. Incumbent cannot detect the expiry itself, because the
-     * supervisor may not have read the latest deadline in time.
+     * The exit code for an expired leadership validity period. Incumbent cannot infer the expiry from its own deadline,
+     * because it may have sent an extension that the supervisor did not read in time.
      */
     public static final int EXIT_DEADLINE_EXPIRED = 192;
 
@@ -50,12 +50,13 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
     /** How long the processes that outlive a job's first process have to finish. */
     static final Duration LEFTOVER_GRACE = Duration.ofSeconds(5);
 
+    /** How long to wait for a new deadline if the first one had already passed when it was read. */
     static final Duration NEW_DEADLINE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration MIN_KILL_RETRY_DELAY = Duration.ofMillis(1);
     private static final Duration MAX_KILL_RETRY_DELAY = Duration.ofMillis(100);
 
-    /** With a stop timeout of zero, the end of a job's grace period makes SIGKILL due in the same step as SIGTERM. */
+    /** A step can have two timeouts: {@link #LEFTOVER_GRACE} causes SIGTERM, and a zero stop timeout then SIGKILL. */
     private static final int MAX_TIMEOUTS_PER_STEP = 2;
 
     /** Returns the delay in nanoseconds before the next SIGKILL. It equals the time waited so far, so it doubles. */
@@ -79,11 +80,11 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
         for (int i = 0; i < MAX_TIMEOUTS_PER_STEP && now >= step.state().wakeAt(); i++) {
             step = step.then(onTimeout(step.state(), now));
         }
-        boolean wasInGracePeriod = state instanceof Running running && running.program() instanceof Lingering;
-        return wasInGracePeriod ? reportLeftovers(step) : step;
+        boolean hadLeftovers = state instanceof Running running && running.program() instanceof Lingering;
+        return hadLeftovers ? reportLeftovers(step) : step;
     }
 
-    /** If the step ends the grace period, the remaining processes must be listed before they are stopped. */
+    /** Leftovers are processes that outlive a job's first process. If the step stops them, they are logged first. */
     private static Step reportLeftovers(Step step) {
         return switch (step.state()) {
             case Terminating next ->
@@ -99,7 +100,8 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
             case Message.Start _ -> Step.to(new AwaitingDeadline(now + NEW_DEADLINE_TIMEOUT.toNanos()));
             case Message.ExtendDeadline(var deadline)
             when state instanceof AwaitingDeadline && now < deadline -> spawn(deadline);
-            // Do not start a program that would miss a stop request or an OS signal.
+            // A program that started later would miss this stop request or OS signal, so exit without starting it. If
+            // a start was already requested, only its expired deadline has prevented it, which the exit code reports.
             case Message.Signal _, Message.Terminate _, Message.Kill _, Event.PipeClosed _ ->
                 Step.to(new Exited(state instanceof Idle ? 0 : EXIT_DEADLINE_EXPIRED));
             case Message.ExtendDeadline _,
@@ -127,11 +129,11 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
             case Message.Terminate _, Event.PipeClosed _ -> terminate(next, now);
             case Message.Kill _ -> kill(program, now);
             case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid);
-            // A program that is Finished while the state is still Running has lost its main process with this event.
+            // The main process has just exited: Program.after() returns Finished for that, and Running never keeps it.
             case Event.ChildExited(var pid, var exitCode)
             when program instanceof Finished -> onMainExited(next, pid, exitCode, now);
-            // Remember the failure of a background process. Program.after() does not, because it also applies while
-            // the supervisor is stopping the processes, and their exit codes are not failures then.
+            // A background process has failed, so keep its exit code. Program.after() cannot do this, because it is
+            // also called while the supervisor stops the processes, when a nonzero exit code is not a failure.
             case Event.ChildExited(var _, var exitCode)
             when program instanceof Detaching(var session, var checkAt, var _) && exitCode != 0 ->
                 Step.to(new Running(new Detaching(session, checkAt, exitCode), state.deadline()));
@@ -200,6 +202,7 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
     private Step onTimeout(State state, long now) {
         return switch (state) {
             case AwaitingDeadline _ -> Step.to(new Exited(EXIT_DEADLINE_EXPIRED));
+            // Before the deadline, Running times out only when DAEMONIZE_GRACE or LEFTOVER_GRACE ends.
             case Running(Detaching detaching, var deadline)
             when now < deadline ->
                 Step.to(

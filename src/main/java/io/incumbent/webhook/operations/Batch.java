@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param count the number of signals that this step replayed or deleted
  * @param total the number of signals in all steps so far, including the steps whose responses were lost
  * @param next where the next step continues, or empty if the operation has finished
- * @param continuedFrom when the interrupted replay began that this first step continues, if there is one
+ * @param continuedFrom the start time of an earlier, interrupted replay, if this is a first step that resumes one
  */
 public record Batch(int count, long total, Optional<BatchCursor> next, Optional<Instant> continuedFrom) {
 

@@ -95,10 +95,10 @@ final class RateLimit {
     void recordThrottled(long now) {
         advanceWindow(now);
         throttledInWindow++;
-        double rate = Math.min(limit(), slidingCount(sentInWindow, sentInPreviousWindow, now));
-        boolean exceedsThrottleRatio = slidingCount(throttledInWindow, throttledInPreviousWindow, now)
-                >= MIN_THROTTLED_RATIO * slidingCount(sentInWindow, sentInPreviousWindow, now);
-        if (nextDecrease.hasPassed(now) && rate >= MIN_RATE_TO_ADAPT && exceedsThrottleRatio) {
+        double sent = slidingCount(sentInWindow, sentInPreviousWindow, now);
+        double throttled = slidingCount(throttledInWindow, throttledInPreviousWindow, now);
+        double rate = Math.min(limit(), sent);
+        if (nextDecrease.hasPassed(now) && rate >= MIN_RATE_TO_ADAPT && throttled >= MIN_THROTTLED_RATIO * sent) {
             adaptiveLimit = rate / 2;
             nextDecrease = Deadline.after(Duration.ofSeconds(1), now);
             underusedSeconds = 0;
@@ -133,7 +133,7 @@ final class RateLimit {
         windowStart += seconds * NANOS_PER_SECOND;
     }
 
-    /** Raises or removes the adaptive limit after a window that had requests, but little throttling. */
+    /** After a window with requests but little throttling, raises the adaptive limit, or removes it if underused. */
     private void relaxAdaptiveLimit() {
         if (adaptiveLimit == UNLIMITED
                 || sentInWindow == 0

@@ -62,7 +62,7 @@ final class OutcomeStatement {
      * @param term the term that fences the transaction, or empty if it is not fenced. The outcomes are recorded only
      *     for claims that were made under this term or that this instance owns.
      * @param onDue receives the due time of each signal that these outcomes make claimable
-     * @return the claims that were still held
+     * @return the claims that were still held, or whose outcome an earlier call had already recorded
      */
     static Set<ClaimHandle> settle(
             Connection connection,
@@ -93,7 +93,7 @@ final class OutcomeStatement {
             unblockNext(connection, group, List.copyOf(finishedKeys), onDue);
         }
 
-        // An earlier call may have recorded an outcome, and then lost the response.
+        // A claim also counts as settled if an earlier call recorded its outcome but lost the database's response.
         var unmatched = handles.filter(handle -> !settled.contains(handle));
         var codes = Sql.column(unmatched.list().stream().map(outcomes::get).toList(), String[]::new, Outcome::code);
         settled.addAll(unmatched.query(

@@ -73,19 +73,20 @@ record SignalKeys(
     }
 
     private Optional<SignalKey> explicitKey(IntakeRequest request, Optional<JsonValue> body, Optional<Source> source) {
-        var id = findKeyHeader(request, StandardWebhooks.ID_HEADER);
-        if (id.isPresent()) {
-            return Optional.of(SignalKey.explicit(validate(id.get(), StandardWebhooks.ID_HEADER)));
+        var webhookId = findKeyHeader(request, StandardWebhooks.ID_HEADER);
+        if (webhookId.isPresent()) {
+            return Optional.of(SignalKey.explicit(checkLength(webhookId.get(), StandardWebhooks.ID_HEADER)));
         }
         var header = findKeyHeader(request, IDEMPOTENCY_KEY);
         if (header.isPresent()) {
-            return Optional.of(SignalKey.explicit(validate(unquote(header.get()), IDEMPOTENCY_KEY)));
+            return Optional.of(SignalKey.explicit(checkLength(unquote(header.get()), IDEMPOTENCY_KEY)));
         }
-        // For a provider that resends, the key in the body serves as the event ID, so it must not be a placeholder.
-        boolean isEventId =
+        // If the provider resends requests, the key in the body identifies the event. An unexpanded placeholder such as
+        // {{timenow}} would give different events the same key, so it is ignored.
+        boolean providerResends =
                 source.flatMap(settings -> settings.retryBehavior().resends()).isPresent();
         return body.flatMap(value -> findInBody(keyPointer, value))
-                .filter(key -> !isEventId || !EventId.hasPlaceholder(key))
+                .filter(key -> !providerResends || !EventId.hasPlaceholder(key))
                 .map(SignalKey::explicit);
     }
 
@@ -123,7 +124,7 @@ record SignalKeys(
                     + quoteAll(values) + ". A signal can have only one idempotency key.");
         }
         var value = values.getFirst().strip();
-        if (!isPrintable(value, /* maxChar= */ '~')) {
+        if (!isPrintableAscii(value)) {
             throw InvalidRequestException.malformed("The " + name + " header is " + LogText.quoted(value)
                     + ", but it must contain only printable ASCII characters, because"
                     + " receivers decode other characters inconsistently.");
@@ -151,21 +152,16 @@ record SignalKeys(
         return matcher.group(1).replaceAll("\\\\(.)", "$1"); // Removes the backslash of each escape sequence.
     }
 
-    private static String validate(String key, String location) {
-        if (key.isEmpty() || key.length() > KeyText.MAX_LENGTH || !isPrintable(key, Character.MAX_VALUE)) {
+    private static String checkLength(String key, String header) {
+        if (key.isEmpty() || key.length() > KeyText.MAX_LENGTH) {
             throw InvalidRequestException.malformed(
-                    "The key in " + location + " is invalid (length " + key.length() + "). A key must be 1 to "
+                    "The key in " + header + " is invalid (length " + key.length() + "). A key must be 1 to "
                             + KeyText.MAX_LENGTH + " characters long and must not contain control characters.");
         }
         return key;
     }
 
-    private static boolean isPrintable(String text, char maxChar) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) > maxChar || Character.isISOControl(text.charAt(i))) {
-                return false;
-            }
-        }
-        return true;
+    private static boolean isPrintableAscii(String text) {
+        return text.chars().allMatch(c -> c >= ' ' && c <= '~');
     }
 }

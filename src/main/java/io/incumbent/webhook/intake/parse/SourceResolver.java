@@ -31,9 +31,10 @@ public class SourceResolver {
 
     SourceResolver(SignalsConfig config, Map<String, Source> sources, boolean production, InstantSource clock) {
         var defaultAuthentication = SenderAuthentication.of(config, production, clock);
-        // A Standard Webhooks signature does not cover the source name.
-        boolean signedByDefault = config.authentication().equals(Optional.of(Authentication.STANDARD_WEBHOOKS));
-        boolean anyNameAllowed = !signedByDefault || config.unsignedSource();
+        // A Standard Webhooks signature does not cover the source name. If it is the default authentication, a request
+        // may therefore name only a source that has its own authentication, unless the operator allows unsigned names.
+        boolean signatureOmitsName = config.authentication().equals(Optional.of(Authentication.STANDARD_WEBHOOKS));
+        boolean anyNameAllowed = !signatureOmitsName || config.unsignedSource();
         var policy = config.standbyPolicy();
         this.settingsByName = sources;
         this.unconfigured = new ResolvedSource(Optional.empty(), defaultAuthentication, anyNameAllowed, policy);

@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Records that requests have received a success response, so that no resend is expected for them. This takes a second
- * write, because the response is not known when the signal is committed. Recording failures instead would not work: an
- * instance that has crashed or lost PostgreSQL cannot record anything.
+ * Records that requests have received a success response, so that {@link ResendFilter} expects no resend for them. This
+ * takes a second write, because the response is not known when the signal is committed. Recording failures instead
+ * would not work: an instance that has crashed or lost PostgreSQL cannot record anything.
  */
 @Singleton
 public class Confirmations {
     private static final Log LOG = Log.of(Confirmations.class);
 
-    /** Shorter than the outage buffer's interval, so that confirmations are usually stored first after an outage. */
+    /** Shorter than {@code OutageBuffer}'s, so that after an outage confirmations usually precede buffered signals. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     private static final int MAX_BATCH_SIZE = 1000;
@@ -69,21 +69,21 @@ public class Confirmations {
     }
 
     private void write(List<RequestKey> batch) {
-        var remaining = batch;
+        var toRetry = batch;
         try {
-            remaining = connections.withConnection(connection -> requests.confirm(connection, batch));
+            toRetry = connections.withConnection(connection -> requests.confirm(connection, batch));
         } catch (SQLException | RuntimeException e) {
             // The election and the signal writer already report database problems.
             LOG.debug("failed to confirm webhook responses; retrying", e);
         }
         synchronized (this) {
             batch.forEach(pending::remove);
-            pending.addAll(remaining);
+            pending.addAll(toRetry);
             notifyAll();
         }
-        if (!remaining.isEmpty() && !stopped) {
+        if (!toRetry.isEmpty() && !stopped) {
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-            remaining.forEach(queue::add);
+            toRetry.forEach(queue::add);
         }
     }
 }
