@@ -37,13 +37,13 @@ public final class StartupSettings {
     }
 
     /**
-     * Checks the configuration files, but reads none from the working directory. With {@code incumbent run}, that
-     * directory belongs to the supervised program, and commands that replace a query to such an instance do the same.
+     * Checks the configuration files, but reads none from the working directory. There, they may belong to another
+     * application, such as the program that {@code incumbent run} supervises.
      */
     public static void ignoreWorkingDirectory() {
         // A native binary resolves the working directory lazily. Resolve it now, before user.dir is changed.
         var workingDirectory = Path.of("").toAbsolutePath();
-        // Quarkus looks for .env and config/application.properties in this directory.
+        // Quarkus looks for .env and config/application.properties in user.dir, so make sure that it finds neither.
         System.setProperty("user.dir", ConfigFiles.NO_DIRECTORY);
         runCheck(() -> {
             var files = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
