@@ -76,8 +76,8 @@ final class LocalChecks {
         }
         var file = directory.resolve("instance");
         // The instance writes to this file, and creates it first if it does not exist.
-        boolean exists = Files.exists(file);
-        var path = exists ? file : directory;
+        boolean fileExists = Files.exists(file);
+        var path = fileExists ? file : directory;
         try {
             var type = Files.getFileStore(path).type();
             if (!LockedFile.LOCAL_FILE_SYSTEMS.contains(type)) {
@@ -87,7 +87,7 @@ final class LocalChecks {
             return Optional.of("The file system of " + path + " is unknown");
         }
         boolean accessible =
-                exists ? Files.isRegularFile(file) && Files.isReadable(file) : Files.isExecutable(directory);
+                fileExists ? Files.isRegularFile(file) && Files.isReadable(file) : Files.isExecutable(directory);
         return accessible && Files.isWritable(path)
                 ? Optional.empty()
                 : Optional.of("This user cannot write to " + file);

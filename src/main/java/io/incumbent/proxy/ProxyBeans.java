@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
 
-/** Validates the proxy's settings, which the election needs before the proxy can be created. */
+/** Validates the proxy's settings early, because the election advertises its address before the proxy is created. */
 @Singleton
 final class ProxyBeans {
 

@@ -5,7 +5,7 @@ import io.incumbent.election.Term;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
 
-/** Records the program's exit code in the leadership history. */
+/** Records the program's exit code in the history of the term that is about to end because the program exited. */
 record ExitHistory(Leadership leadership, String group) {
 
     private static final Log LOG = Log.of(ExitHistory.class);
@@ -15,7 +15,6 @@ record ExitHistory(Leadership leadership, String group) {
              WHERE group_name = :group_name AND term = :term AND lost_at IS NULL
             """);
 
-    /** Records the exit code on the term, which is about to end because the program exited. */
     void recordExit(Term term, int status) {
         var update = RECORD_EXIT
                 .with("detail", "exit status " + status)

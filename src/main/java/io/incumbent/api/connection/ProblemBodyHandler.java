@@ -34,10 +34,7 @@ final class ProblemBodyHandler extends ChannelOutboundHandlerAdapter {
                 message instanceof ByteBuf bytes && isClientError(bytes) ? withProblemBody(bytes) : message, promise);
     }
 
-    /**
-     * Returns whether the buffer starts with a 4xx status line. This runs for every response, so it reads only a few
-     * bytes.
-     */
+    /** Checks for a 4xx status line of HTTP/1.0 or 1.1. This runs for every response, so it reads only a few bytes. */
     private static boolean isClientError(ByteBuf bytes) {
         int start = bytes.readerIndex();
         return bytes.readableBytes() > STATUS_LINE_PREFIX.length() + STATUS_CODE_LENGTH

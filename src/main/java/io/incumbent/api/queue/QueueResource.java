@@ -99,7 +99,7 @@ class QueueResource {
     @Path("queue/replay")
     public String replay(@Context HttpServerRequest request) throws SQLException, InterruptedException {
         var body = bodies.read(request, ReplayRequest.class);
-        return toJson(
+        return encodeBatch(
                 operations.replay(body.filter(), body.name(), body.cursor(), bulkCommand(request, body.reason())));
     }
 
@@ -108,13 +108,13 @@ class QueueResource {
     public String delete(@Context HttpServerRequest request) throws SQLException, InterruptedException {
         var body = bodies.read(request, BulkDeleteRequest.class);
         if (body.dryRun()) {
-            var count = operations.count(body.filter(), body.cursor());
-            return toJson(count.count(), count.next(), Optional.empty())
-                    .put("changedBefore", count.changedBefore().toString())
+            var matches = operations.count(body.filter(), body.cursor());
+            return toJson(matches.count(), matches.next(), Optional.empty())
+                    .put("changedBefore", matches.changedBefore().toString())
                     .encode();
         }
         try {
-            return toJson(operations.delete(
+            return encodeBatch(operations.delete(
                     body.filter(), body.maxCount(), body.cursor(), bulkCommand(request, body.reason())));
         } catch (TooManySignalsException e) {
             throw new ProblemException(Problem.of(409, String.valueOf(e.getMessage())));
@@ -133,7 +133,8 @@ class QueueResource {
         return new QueueCommand(callerDescriber.describe(request), reason);
     }
 
-    private static String toJson(Optional<Batch> result) {
+    /** @param result empty if the operation rejected the cursor */
+    private static String encodeBatch(Optional<Batch> result) {
         var batch = result.orElseThrow(() -> new ProblemException(
                 Problem.of(400, "The cursor does not belong to this operation. Start again without a cursor.")));
         return toJson(batch.count(), batch.next(), batch.continuedFrom())

@@ -51,7 +51,7 @@ public final class StatusJson {
                 new JsonObject()
                         .put("instance", leader.instance())
                         .put("hostname", leader.hostname())
-                        .putNull("address")
+                        .putNull("address") // The API defines this field as always null.
                         .put("term", leader.term().number())
                         .put("since", leader.since().toString());
             case Summary deadLetters ->

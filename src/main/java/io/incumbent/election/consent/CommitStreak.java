@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long a standby could have taken over while the leader was asking for consent.
+ * A series of successful takeover tests. While the leader is asking for consent, a standby repeatedly tests whether it
+ * could commit to PostgreSQL and take over. Once the tests have succeeded for long enough, the standby sends a veto.
  *
  * @param since when the first successful test of the streak was sent
  * @param length the time from then until the latest successful test was sent
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked, Deadline nextTestAt) {
 
-    /** A test takes several requests, which count toward the limit of ten per second. */
+    /** An instance may send a store at most ten requests per second, and each test takes several. */
     private static final Duration MIN_TEST_INTERVAL = Duration.ofSeconds(1);
 
     static CommitStreak none(long now) {
@@ -43,8 +44,8 @@ record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked,
     }
 
     /**
-     * Schedules the next test after half a renew interval, or earlier if the streak would justify a veto by then. Both
-     * times are subject to a minimum interval.
+     * Schedules the next test after half a renew interval, but at least {@link #MIN_TEST_INTERVAL}. If the streak would
+     * justify a veto sooner, the test moves up to that time, but stays at least one consent poll interval away.
      */
     CommitStreak withNextTest(ConsentRequest request, Timing timing, long now) {
         var next = Deadline.after(Durations.max(request.renewInterval().dividedBy(2), MIN_TEST_INTERVAL), now);

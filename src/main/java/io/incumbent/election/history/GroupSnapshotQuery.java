@@ -21,13 +21,14 @@ public final class GroupSnapshotQuery {
 
     private static final SqlStatement SELECT_SNAPSHOT = SqlStatement.load("election/history.sql", "select_snapshot");
 
+    /** The query returns a row for each instance, and at least one row. The other fields are the same in all rows. */
     record Row(Instant now, boolean primary, Optional<TermRow> term, Optional<InstanceRow> instance) {}
 
     /** Which instances to read. */
     enum Instances {
         ALL,
         NOT_STALE,
-        /** Omits stopped instances, except the latest leader. A job leaves many, and they never affect the state. */
+        /** Omits stopped instances, except the latest leader. Jobs leave many, and none affects the group's state. */
         NOT_STOPPED
     }
 
@@ -38,6 +39,7 @@ public final class GroupSnapshotQuery {
         return combine(statement(group, Instances.NOT_STALE).query(connection, GroupSnapshotQuery::readRow));
     }
 
+    /** @param group the name of a group, or {@code EachGroup.Column.NAME} to query many groups */
     static SqlStatement statement(Object group, Instances instances) {
         return SELECT_SNAPSHOT
                 .with("group_name", group)

@@ -12,11 +12,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The instances whose consent a leader needs. No instance can send a heartbeat during an outage, so silence counts only
+ * The instances whose consent a leader needs. An instance counts as gone once it has been <em>silent</em>, that is,
+ * without a new heartbeat, for too long. No instance can send a heartbeat during an outage, so silence counts only
  * while the leader's own polls and renewals succeed.
  *
  * @param sightings also includes instances that are gone, so that an old heartbeat does not make them known again
- * @param departed the instances that have announced their departure, which Redis may forget
+ * @param departed the instances that have announced their departure. They are kept here, because Redis may forget.
  * @param lastPollAt when the latest poll was sent, or empty if a renewal has failed since then
  */
 public record KnownInstances(Map<String, Sighting> sightings, Set<String> departed, Optional<Long> lastPollAt) {
@@ -30,7 +31,7 @@ public record KnownInstances(Map<String, Sighting> sightings, Set<String> depart
             return new Sighting(member, Deadline.after(member.silenceLimit(), now), member.stopped());
         }
 
-        Sighting silentUntil(long time) {
+        Sighting afterSilenceUntil(long time) {
             return new Sighting(member, goneAt, goneAt.hasPassed(time));
         }
     }
@@ -48,11 +49,11 @@ public record KnownInstances(Map<String, Sighting> sightings, Set<String> depart
     }
 
     KnownInstances withDepartures(List<ConsentReply> replies) {
-        var all = sightings.keySet().stream()
+        var nowDeparted = sightings.keySet().stream()
                 .filter(instance ->
                         departed.contains(instance) || replies.contains(new ConsentReply.Departure(instance)))
                 .collect(Collectors.toUnmodifiableSet());
-        return new KnownInstances(sightings, all, lastPollAt);
+        return new KnownInstances(sightings, nowDeparted, lastPollAt);
     }
 
     /** Applies a poll. An instance whose row is missing is merely silent, because a failover may have lost the row. */
@@ -64,7 +65,7 @@ public record KnownInstances(Map<String, Sighting> sightings, Set<String> depart
         // First assume that every instance was silent. After an interruption, its silence counts from now.
         sightings.forEach((instance, seen) -> {
             if (!seen.gone()) {
-                next.put(instance, uninterrupted ? seen.silentUntil(sentAt) : Sighting.of(seen.member(), now));
+                next.put(instance, uninterrupted ? seen.afterSilenceUntil(sentAt) : Sighting.of(seen.member(), now));
             }
         });
         // Then replace the sighting of each instance whose row has changed.

@@ -33,9 +33,9 @@ public sealed interface LeaseResponse {
             implements LeaseResponse {}
 
     /**
-     * The lease is free but reserved for another instance for the remaining time. A probe also gets this response
-     * whenever the lease is free. Renewals never get it, because reservations do not apply to an instance that holds a
-     * term.
+     * The lease is free but reserved for another instance for the remaining time. {@link Command.ProbeLease} gets this
+     * response whenever the lease is free, even without a reservation. Renewals never get it, because reservations do
+     * not apply to an instance that holds a term.
      */
     record Reserved(Duration remaining) implements LeaseResponse {}
 

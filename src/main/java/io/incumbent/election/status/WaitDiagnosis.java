@@ -89,7 +89,8 @@ public final class WaitDiagnosis implements TransitionListener {
     }
 
     private Optional<Rejection> rejectionAfter(Event event, Role role, long now) {
-        // A candidate renews its lease while it waits after a promotion, so that grant does not end the wait.
+        // A granted lease normally clears the last rejection. However, a candidate that waits after a promotion of
+        // PostgreSQL keeps renewing its lease, and these grants do not mean that the wait is over.
         boolean awaitsPromotion = role instanceof Role.Claiming claiming && claiming.awaitsPromotion();
         return switch (event) {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
@@ -102,9 +103,9 @@ public final class WaitDiagnosis implements TransitionListener {
                         .filter(rejection -> !rejection.expiresAt().hasPassed(now));
             case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _) when awaitsPromotion -> lastRejection;
             case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _),
-                    Event.TermResponded(var _, var _, TermResponse.Granted _) -> Optional.empty();
-            case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
-                Optional.empty(); // The designated successor is about to take over.
+                    Event.TermResponded(var _, var _, TermResponse.Granted _),
+                    // A reservation means that the designated successor is about to take over.
+                    Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) -> Optional.empty();
             case Event _ -> lastRejection;
         };
     }
@@ -185,14 +186,15 @@ public final class WaitDiagnosis implements TransitionListener {
     }
 
     private Optional<Wait> waitWhilePaused() {
-        // In maintenance mode, only the former leader can be waiting after a promotion. The pause does not block it.
+        // The pause does not block the former leader. In maintenance mode, no other instance can be waiting after a
+        // promotion, so an instance that has this rejection is not waiting because of the pause.
         if (hasCode(lastRejection, Code.PROMOTION)) {
             return Optional.empty();
         }
         var detail = "an operator has paused automatic failover, so there is no leader until it is resumed";
         return pause.get()
                 .map(current -> current.reason().map(" (reason: %s)"::formatted).orElse(""))
-                .flatMap(reason -> indefiniteWait(Code.PAUSED, detail + reason));
+                .flatMap(suffix -> indefiniteWait(Code.PAUSED, detail + suffix));
     }
 
     private Optional<Wait> waitAfterFailedVerification(Role role, long now) {
@@ -221,7 +223,7 @@ public final class WaitDiagnosis implements TransitionListener {
                         "cannot open a new PostgreSQL connection to verify a term"));
     }
 
-    /** A statement that waits for a lock times out, which looks like an outage. */
+    /** Reports a blocking lock if calls to PostgreSQL fail, because timeouts caused by a lock look like an outage. */
     private Optional<Wait> waitForLock() {
         boolean failing = Stream.of(Store.POSTGRES, Store.READ_BACK)
                 .flatMap(store -> storeStatus.apply(store).stream())
@@ -242,7 +244,8 @@ public final class WaitDiagnosis implements TransitionListener {
     private Optional<Wait> waitAfterRejectedBid(long now) {
         var latest = lastRejection;
         if (termInherited && hasCode(latest, Code.LEASE)) {
-            return indefiniteWait(Code.PROMOTION, PROMOTION); // The candidate that holds the lease is waiting.
+            // The lease is held by another candidate, which is itself waiting because of the promotion.
+            return indefiniteWait(Code.PROMOTION, PROMOTION);
         }
         return latest.map(rejection -> {
             var remaining = rejection.expiresAt().remaining(now);

@@ -72,7 +72,8 @@ final class CoordinatorBeans {
         return new ElectionProperties(
                 timing.trust(),
                 timing.worstCaseFailover(),
-                timing.renewInterval().plus(timing.callTimeout().multipliedBy(2)),
+                /* noticeTime= */ timing.renewInterval()
+                        .plus(timing.callTimeout().multipliedBy(2)),
                 timing.databaseOutageLimit().orElse(Duration.ZERO),
                 application.healthUrl().isPresent());
     }
@@ -135,7 +136,8 @@ final class CoordinatorBeans {
                 Duration.ofSeconds(10));
         return new Environment.Host(
                 () -> LockedFile.open(instance.runtimeDirectory()),
-                // Use the configured renew interval, because a short TTL does not make the application faster.
+                // A short TTL shortens the renew interval of Timing, but not the response time of the application.
+                // Health checks therefore use the configured interval.
                 HealthSettings.of(application, config.renewInterval(), program, vertx),
                 application.socket().map(_ -> application.stopTimeout()));
     }

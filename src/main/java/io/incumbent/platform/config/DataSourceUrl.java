@@ -25,7 +25,8 @@ public record DataSourceUrl(String key, String value) {
         var ownKey =
                 "quarkus.datasource." + (DataSourceUtil.isDefault(dataSource) ? "" : dataSource + ".") + "jdbc.url";
         var url = read(config, ownKey);
-        // By default, the data source's own key refers to a shared key, so the two have the same value.
+        // By default, the data source's own key refers to a shared key. If their values are equal, the user has
+        // therefore configured the shared key. Only the data source for the schema setup also refers to the direct URL.
         var sharedKeys = dataSource.equals("setup") ? List.of(MAIN_KEY, DIRECT_KEY) : List.of(MAIN_KEY);
         var key = sharedKeys.stream()
                 .filter(shared -> read(config, shared).equals(url))

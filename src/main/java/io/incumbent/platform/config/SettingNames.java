@@ -59,14 +59,14 @@ public final class SettingNames {
                 .collect(Collectors.joining(" or ", "Did you mean ", "?"));
     }
 
-    /** Returns a sentence to add to any advice that would make an ignored setting take effect, or an empty string. */
+    /** Returns a warning if fixing this ignored setting would change the election group, or else an empty string. */
     public static String caution(String name) {
         return toVariable(name).endsWith("_GROUP")
                 ? " Each group elects its own leader, so stop all instances before you move them to another group."
                 : "";
     }
 
-    /** Returns the common Quarkus key from which the name differs by one typo. A valid key is never that close. */
+    /** Returns the common Quarkus key from which the name differs by one typo. No other valid key is that similar. */
     public static Optional<String> misspelledQuarkusKey(String name) {
         return QUARKUS_KEYS.stream()
                 .filter(key -> Spelling.distance(toBaseVariable(name), toVariable(key)) == 1)
@@ -74,8 +74,9 @@ public final class SettingNames {
     }
 
     /**
-     * Finds the keys of which the name omits a section, as in {@code incumbent.ttl}, or the final word "name". If there
-     * are none, the words may also be abbreviated, as in {@code incumbent.db.pwd}.
+     * Finds the keys that end like the name, as {@code incumbent.election.ttl} does for {@code incumbent.ttl}. A key
+     * may also have "name" as an extra last word. If there are none, the words of the name may be abbreviated, as in
+     * {@code incumbent.db.pwd}.
      */
     private static List<String> keysWithSameEnding(String name) {
         var ending = toBaseVariable(name).replaceFirst("^[^_]*", ""); // INCUMBENT_DB_PWD becomes _DB_PWD.
@@ -83,11 +84,11 @@ public final class SettingNames {
         if (!keys.isEmpty()) {
             return keys;
         }
-        // Each letter may be followed by omitted letters, so _DB_PWD matches _DATABASE_PASSWORD.
-        var words = ending.replaceFirst("_UR[IL]$", "").replace("*", "_");
-        var abbreviated = words.replaceAll("[A-Z]", "$0[A-Z]*");
         // A final _URL or _URI stands for any setting that holds a URL.
-        return keysEndingIn(ending.matches(".*_UR[IL]") ? abbreviated + "_(URL|HOSTS)" : abbreviated);
+        var urlSuffix = ending.matches(".*_UR[IL]") ? "_(URL|HOSTS)" : "";
+        var words = ending.replaceFirst("_UR[IL]$", "").replace("*", "_");
+        // Each letter may be followed by omitted letters, so _DB_PWD matches _DATABASE_PASSWORD.
+        return keysEndingIn(words.replaceAll("[A-Z]", "$0[A-Z]*") + urlSuffix);
     }
 
     private static List<String> keysEndingIn(String regex) {
@@ -139,10 +140,8 @@ public final class SettingNames {
 
     /** Returns whether any character can be a meaningful part of the value, including quotes and whitespace. */
     public static boolean isLiteral(String name) {
-        var baseName = baseName(name);
-        return isSecret(name)
-                || FREE_TEXT.matcher(baseName).matches()
-                || !toVariable(baseName).matches("(INCUMBENT|QUARKUS)_.*");
+        boolean isForeign = !toBaseVariable(name).matches("(INCUMBENT|QUARKUS)_.*");
+        return isForeign || isSecret(name) || FREE_TEXT.matcher(baseName(name)).matches();
     }
 
     private static Stream<String> allKeys() {

@@ -22,7 +22,8 @@ public record InheritedState(long openFileLimit, SignalState signals) {
      */
     public static synchronized InheritedState capture() {
         if (atStartup == null) {
-            // Stopping the program depends on SIGTERM, and the supervisor depends on SIGCHLD.
+            // These two signals are never passed on as ignored or blocked, because stopping the program depends on
+            // SIGTERM, and the supervisor depends on SIGCHLD.
             var signals = SignalState.current().without(Kernel.SIGTERM).without(Kernel.SIGCHLD);
             atStartup = new InheritedState(originalOpenFileLimit(), signals);
             try {
@@ -35,8 +36,8 @@ public record InheritedState(long openFileLimit, SignalState signals) {
     }
 
     /**
-     * Returns the soft limit that this process was started with. A JVM without {@code -XX:-MaxFDLimit} has already
-     * replaced it with the hard limit. The best estimate is then the parent's value, if its hard limit is the same.
+     * Returns the soft limit that this process was started with. Unless it has {@code -XX:-MaxFDLimit}, a JVM raises
+     * the soft limit to the hard limit. The best estimate is then the parent's soft limit, if the hard limits match.
      */
     private static long originalOpenFileLimit() {
         var own = OpenFileLimit.current();

@@ -22,12 +22,13 @@ import java.util.function.BiConsumer;
 
 /**
  * Records delivery outcomes in batches. An outcome is written immediately if no write is in progress. Otherwise it is
- * batched with the other outcomes that arrive in the meantime. No delivery waits for the completion of a signal without
- * an ordering key, so these completions have their own queue, which pauses briefly between writes to collect more.
+ * batched with the other outcomes that arrive in the meantime. The completion of a signal without an ordering key is
+ * not urgent, because no other delivery waits for it. These completions have their own queue, which pauses briefly
+ * between writes to collect more.
  *
- * <p>A failed write is retried until it succeeds, which is safe because the claim is extended in the meantime. Requeue
- * outcomes are never retried. If the first write did take effect, this instance may already have claimed the signal
- * again with the same attempt number, and a retry would cancel the new claim.
+ * <p>A failed write is retried until it succeeds, which is safe because the claim is extended in the meantime. The
+ * exception is {@link Requeued}, which is never retried. A write that seems to have failed may have taken effect, and
+ * this instance may have claimed the signal again with the same attempt number. A retry would cancel that new claim.
  */
 final class OutcomeReporter {
 
@@ -42,7 +43,7 @@ final class OutcomeReporter {
     private final OutageLog outages;
     private final BiConsumer<DeliveryTask, Outcome> onTaskFinished;
     private final Runnable onBatchFinished;
-    private final BatchQueue<Report> reports;
+    private final BatchQueue<Report> urgentReports;
     private final BatchQueue<Report> unorderedCompletions;
 
     private record Report(DeliveryTask task, Outcome outcome) {}
@@ -64,7 +65,8 @@ final class OutcomeReporter {
         this.outages = outages;
         this.onTaskFinished = onTaskFinished;
         this.onBatchFinished = onBatchFinished;
-        this.reports = new BatchQueue<>("outcomes", MAX_WORKERS, MAX_BATCH_SIZE, _ -> 0, this::settle, threads, loops);
+        this.urgentReports =
+                new BatchQueue<>("outcomes", MAX_WORKERS, MAX_BATCH_SIZE, _ -> 0, this::settle, threads, loops);
         this.unorderedCompletions =
                 new BatchQueue<>("outcomes", MAX_WORKERS, MAX_BATCH_SIZE, _ -> 0, this::settleAndPause, threads, loops);
     }
@@ -73,7 +75,7 @@ final class OutcomeReporter {
     void add(DeliveryTask task, Outcome outcome) {
         boolean unorderedCompletion = outcome instanceof Outcome.Completed
                 && task.signal().orderingKey().isEmpty();
-        (unorderedCompletion ? unorderedCompletions : reports).add(new Report(task, outcome));
+        (unorderedCompletion ? unorderedCompletions : urgentReports).add(new Report(task, outcome));
     }
 
     private void settleAndPause(List<Report> batch) {
@@ -109,7 +111,7 @@ final class OutcomeReporter {
         var requeued = batch.stream()
                 .filter(report -> report.outcome() instanceof Requeued)
                 .toList();
-        finish(requeued);
+        finish(requeued); // These are never retried; see the class comment.
         var retries = new ArrayList<>(batch);
         retries.removeAll(requeued);
         LockSupport.parkNanos(backoff.delayAfter(failures).toNanos());

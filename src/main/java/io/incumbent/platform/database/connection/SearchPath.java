@@ -11,14 +11,15 @@ import org.postgresql.PGConnection;
 /**
  * Points new connections at the schema that {@code incumbent.schema.name} selects.
  *
- * <p>The schema is not sent in the startup packet, because PgBouncer would reject or silently ignore it. Behind a
- * pooler, clients share sessions, so the search path is only verified and must come from the role's settings.
+ * <p>The schema is not sent in the startup packet, because PgBouncer would reject or silently ignore it. A direct
+ * connection sets the search path with a statement instead. Behind a pooler, clients share sessions, so the search path
+ * must come from the role's settings, and this class only verifies it.
  *
  * @param schema a lowercase identifier, or empty to leave the search path unchanged
  */
 public record SearchPath(Optional<String> schema) {
 
-    /** Detects a pooler as {@link PoolerCheck} does. It is uncached, because named statements are unsafe there. */
+    /** Detects a pooler as {@link PoolerCheck} does. It is uncached, because poolers break named statements. */
     private static final SqlStatement SET_UNLESS_POOLED = SqlStatement.of("""
             SELECT CASE WHEN pg_backend_pid() = :backend_pid
                         THEN set_config('search_path', '"' || :schema || '"', false)

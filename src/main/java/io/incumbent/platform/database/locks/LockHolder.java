@@ -40,8 +40,9 @@ public record LockHolder(
     public record Transfer() implements Kind {}
 
     /**
-     * A writer in the middle of a request or a response. It blocks others even if no statement waits for it, because
-     * the queue skips locked rows, and because a claim must not have to wait.
+     * A transaction that is in the middle of receiving a request from its client or sending a response. It counts as
+     * blocking even if no statement waits for it, because the queue skips the rows that it has locked, and because a
+     * claim must not have to wait.
      */
     public record Exchange() implements Kind {}
 
@@ -60,7 +61,7 @@ public record LockHolder(
         return pid + "/" + transaction;
     }
 
-    /** Names this transaction, and says how to end it. */
+    /** Names this transaction, and says how to end it. Only operators see its role and application name. */
     public Diagnosis diagnosis() {
         return diagnosis(pid).withDetails(details()).withPublicDetails("");
     }

@@ -9,7 +9,7 @@ public final class DatabaseUnavailableException extends RuntimeException {
         super("the database is unavailable", cause);
     }
 
-    /** Returns whether a table is missing. During an upgrade, the CLI is replaced before the database is migrated. */
+    /** Returns whether a table is missing, as happens if the CLI is upgraded before the database is migrated. */
     public boolean isMissingTable() {
         return hasSqlState("42P01");
     }

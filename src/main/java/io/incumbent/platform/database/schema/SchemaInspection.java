@@ -51,6 +51,7 @@ public record SchemaInspection(
         var location = SchemaLocation.read(connection, config);
         try {
             location.requireNoOtherInstallation(config);
+            // Installations that predate these two settings may reuse a group name with separate Redis servers.
             if (location.installed() && (config.name().isPresent() || config.allowMultiple())) {
                 location.requireGroupNotElsewhere(connection, identity.group());
             }
@@ -60,7 +61,7 @@ public record SchemaInspection(
         }
     }
 
-    /** Returns the objects whose names the pending migrations need. */
+    /** Returns the existing objects that have the same names as objects that the pending migrations create. */
     public Optional<Diagnosis> findNameConflicts(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);
         if (!SchemaLocation.exists(connection, location.schema())) {

@@ -18,8 +18,8 @@ import org.postgresql.core.TransactionState;
 public record TransactionTimeouts(Duration statement, Duration idle) {
 
     /**
-     * This must be a separate statement, because PostgreSQL waits for table locks while it parses the next one. The
-     * locking clause routes it to the primary.
+     * Sets the timeouts. It must be a separate statement before the one that it limits, because PostgreSQL already
+     * waits for table locks while it parses a statement. {@code FOR KEY SHARE} makes a pooler send it to the primary.
      */
     public static final String SQL = """
             SELECT set_config('statement_timeout', ?::text, true),

@@ -92,11 +92,11 @@ public final class HttpDelivery implements DeliveryHandler {
         return switch (admission.admit(signal)) {
             case Admission.Admitted delivery -> {
                 // Within thenCompose, an exception fails the future, so the slot is always released.
-                var outcome = CompletableFuture.completedFuture(delivery)
+                yield CompletableFuture.completedFuture(delivery)
                         .thenCompose(admitted -> attempt(admitted, permission, startNanos))
                         .exceptionally(error -> failAfterInternalError(delivery, error))
-                        .thenApply(result -> recordOutcome(signal, result, startNanos));
-                yield outcome.whenComplete((_, _) -> capacityListeners.forEach(Runnable::run));
+                        .thenApply(result -> recordOutcome(signal, result, startNanos))
+                        .whenComplete((_, _) -> capacityListeners.forEach(Runnable::run));
             }
             case Admission.Rejected(var delay) -> {
                 var outcome = new Outcome.Requeued(delay);
@@ -126,7 +126,7 @@ public final class HttpDelivery implements DeliveryHandler {
         return new Outcome.Requeued(initialBackoff);
     }
 
-    /** Without an outcome, the slot would stay occupied and the claim would be extended forever. */
+    /** Turns an exception into an outcome. Otherwise, the slot and the claim would be held forever. */
     private Outcome failAfterInternalError(Admission.Admitted delivery, Throwable error) {
         var cause = error instanceof CompletionException ? Objects.requireNonNullElse(error.getCause(), error) : error;
         LOG.error(
@@ -149,8 +149,8 @@ public final class HttpDelivery implements DeliveryHandler {
     /** Determines the outcome and reports it to admission control, which frees the slot. */
     private Outcome complete(SendResult result, Admission.Admitted delivery, Duration elapsed) {
         var signal = delivery.signal();
-        // Do not count an attempt if nothing was sent and other deliveries have opened the circuit breaker in the
-        // meantime.
+        // A delivery becomes invalid if the circuit breaker changes state, or a Retry-After pause begins, after it was
+        // admitted. If it has sent nothing, it does not count as an attempt.
         boolean shouldRequeue = result instanceof SendResult.NotConnected && !admission.isValid(delivery);
         var outcome = shouldRequeue ? new Outcome.Requeued() : policy.outcome(result, signal, elapsed);
         admission.completeDelivery(delivery, outcome, policy.verdict(result));

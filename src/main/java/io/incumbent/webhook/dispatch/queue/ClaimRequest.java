@@ -42,7 +42,6 @@ public record ClaimRequest(
         return new ClaimRequest(max, maxRetries, retryShare, newestFirst, selection, excluded, completions);
     }
 
-    /** Returns a copy of this request that does not claim the given signals. */
     public ClaimRequest excluding(Set<UUID> signals) {
         return new ClaimRequest(max, maxRetries, retryShare, newestFirst, sources, signals, completions);
     }

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lets claims skip dead index entries. A long-running snapshot prevents vacuum from removing these entries, so they
- * accumulate at the start of the index. A low-water mark is the earliest due time of any pending signal, and claims
- * start their index scan there.
+ * Lets claims skip dead index entries. Each claimed signal leaves such entries in the index of due times. While a
+ * long-running snapshot prevents vacuum from removing them, they accumulate at the start of the index. A low-water mark
+ * is the earliest due time of any pending signal, and claims start their index scan there.
  *
  * <p>Marks advance in the background, and a periodic scan from the start of the index finds any rows that have appeared
  * below them. A wrong mark can therefore delay a signal, but has no other effect.
@@ -114,12 +114,10 @@ class LowWaterMarks {
         }
         long lagMillis = lagMillis(snapshotAge);
         var scanFrom = current.filter(tracked -> !tracked.nextFullScan().hasPassed(now));
-        ConnectionPool.Work<Optional<TrackedMark>> findMark = connection ->
-                marksNeeded ? Optional.of(scanForMark(connection, sources, scanFrom, lagMillis)) : Optional.empty();
         nextSnapshotCheck = Deadline.after(SNAPSHOT_CHECK_INTERVAL, now);
         pendingMarkCap = Instant.MAX;
-        Thread.startVirtualThread(() -> refresh(sources, findMark));
-        refreshing = true; // The refresh cannot reset this earlier, because it needs the lock.
+        Thread.startVirtualThread(() -> refresh(sources, marksNeeded, scanFrom, lagMillis));
+        refreshing = true; // The new thread cannot clear this flag first, because this method still holds the lock.
     }
 
     /**
@@ -132,13 +130,15 @@ class LowWaterMarks {
         return Math.clamp(millis, MIN_LAG_MILLIS, MAX_LAG_MILLIS);
     }
 
-    /** Checks the age of the oldest snapshot, and stores the new mark if there is one. */
-    private void refresh(SourceSelection sources, ConnectionPool.Work<Optional<TrackedMark>> findMark) {
+    /** Checks the age of the oldest snapshot, and then stores a new mark if marks are needed. */
+    private void refresh(SourceSelection sources, boolean marksNeeded, Optional<TrackedMark> scanFrom, long lagMillis) {
         var found = Optional.<TrackedMark>empty();
         try {
             found = connections.withConnection(connection -> {
                 snapshot.refresh(connection);
-                return findMark.run(connection);
+                return marksNeeded
+                        ? Optional.of(scanForMark(connection, sources, scanFrom, lagMillis))
+                        : Optional.empty();
             });
         } catch (SQLException | RuntimeException e) {
             // Failing claims already report database problems.
@@ -167,6 +167,7 @@ class LowWaterMarks {
         var mark = query.queryOne(connection, LowWaterMarks::readMark);
         long now = ticker.nanos();
 
+        // A partial scan keeps the time of the next full scan. A full scan schedules it from its own duration.
         var nextFullScan = scanFrom.map(TrackedMark::nextFullScan)
                 .orElse(new Deadline(startNanos + FULL_SCAN_INTERVAL_FACTOR * (now - startNanos)));
         return new TrackedMark(mark, Deadline.after(ADVANCE_INTERVAL, now), nextFullScan);

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
  * Verifies request signatures in the format of one provider. A signature made with any of the keys is accepted, which
  * allows secrets to be rotated. This class is thread-safe.
  *
- * <p>The factory methods take the configuration key to report in an error, and the secrets exactly as the provider
- * displays them. They throw {@link ConfigurationException} if there are no secrets or one is malformed.
+ * <p>The factory methods take the name of the setting to report in an error, and the secrets exactly as the
+ * provider displays them. They throw {@link ConfigurationException} if there are no secrets or one is malformed.
  */
 public final class SignatureVerifier {
 
@@ -56,27 +56,28 @@ public final class SignatureVerifier {
     }
 
     /** Creates a verifier whose secrets are used verbatim. */
-    public static SignatureVerifier of(SignatureFormat format, String key, List<String> secrets) {
+    public static SignatureVerifier of(SignatureFormat format, String setting, List<String> secrets) {
         return new SignatureVerifier(
                 format,
-                Secrets.validate(key, secrets).stream()
-                        .map(secret -> Secrets.toKey(format, key, secret))
+                Secrets.validate(setting, secrets).stream()
+                        .map(secret -> Secrets.toKey(format, setting, secret))
                         .toList());
     }
 
     /** Creates a verifier that follows the Standard Webhooks specification strictly. */
-    public static SignatureVerifier ofStandardWebhooks(String key, List<String> secrets) {
+    public static SignatureVerifier ofStandardWebhooks(String setting, List<String> secrets) {
         var format = SignatureFormat.standardWebhooks();
         return new SignatureVerifier(
                 format,
-                StandardWebhooks.parseAll(key, secrets, (name, secret) -> Secrets.toStandardKey(format, name, secret)));
+                StandardWebhooks.parseAll(
+                        setting, secrets, (name, secret) -> Secrets.toStandardKey(format, name, secret)));
     }
 
     /** Creates a verifier for providers that implement Standard Webhooks with their own headers or secret formats. */
     public static SignatureVerifier ofStandardWebhooksVariant(
-            SignatureFormat format, String key, List<String> secrets) {
+            SignatureFormat format, String setting, List<String> secrets) {
         var keys = StandardWebhooks.parseAll(
-                key, secrets, (name, secret) -> Secrets.toStandardOrTextKeys(format, name, secret));
+                setting, secrets, (name, secret) -> Secrets.toStandardOrTextKeys(format, name, secret));
         return new SignatureVerifier(format, keys.stream().flatMap(List::stream).toList());
     }
 
@@ -160,12 +161,7 @@ public final class SignatureVerifier {
         for (var part : format.content().parts()) {
             content.add(resolve(part, envelope, request, body, withPort));
         }
-        for (var key : keys) {
-            if (key.verifies(content, envelope.signatures())) {
-                return true;
-            }
-        }
-        return false;
+        return keys.stream().anyMatch(key -> key.verifies(content, envelope.signatures()));
     }
 
     private static byte[] resolve(Part part, Envelope envelope, RequestValues request, byte[] body, boolean withPort) {

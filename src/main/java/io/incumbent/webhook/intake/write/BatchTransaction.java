@@ -60,7 +60,8 @@ class BatchTransaction {
         var filtered = resends.apply(connection, rows);
         var outcomes = insertExceptResends(connection, rows, filtered.duplicates(), term);
 
-        // A duplicate can have arrived before the request that stored its signal.
+        // A duplicate can have arrived before the request that stored its signal. The signal then gets the earlier
+        // time. This applies both to resends and to the duplicates that the insert has found.
         var arrivals = new ArrayList<>(filtered.earlierArrivals());
         for (int i = 0; i < rows.size(); i++) {
             if (outcomes.get(i) instanceof Stored.SameBody(var id)) {
@@ -71,7 +72,8 @@ class BatchTransaction {
 
         if (delay.isPositive()) {
             if (SignalRow.areLarge(batch)) {
-                BodyTransfer.finish(connection); // Reordering locks queue rows, so end the longer time limit first.
+                // Large batches run with a longer time limit, which must end before reordering locks queue rows.
+                BodyTransfer.finish(connection);
             }
             order.delayAndReorder(connection, rows, delay, earliestArrival(rows, arrivals));
         }
