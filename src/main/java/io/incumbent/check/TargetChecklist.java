@@ -39,8 +39,8 @@ class TargetChecklist {
             Ticker ticker) {
         var undelivered = sourcesWithoutTarget(sources, signals, schedules);
         if (dispatch.url().isEmpty() && !undelivered.isEmpty()) {
-            boolean hasWorkers = allowsWorkers(dispatch, access);
-            checks.add(new SingleCheck(NAME, () -> withoutTarget(undelivered, hasWorkers)));
+            boolean allowsWorkers = allowsWorkers(dispatch, access);
+            checks.add(new SingleCheck(NAME, () -> withoutTarget(undelivered, allowsWorkers)));
         }
         Function<URI, TargetProbe> probeOf = url -> new TargetProbe(url, delivery, System.getenv(), vertx, ticker);
         dispatch.url()
@@ -65,7 +65,7 @@ class TargetChecklist {
             SourcesConfig sources, SignalsConfig signals, SchedulesConfig schedules) {
         var names = new TreeSet<>(sources.all().keySet());
         schedules.all().forEach((name, schedule) -> names.add(schedule.source().orElse(name)));
-        // Authentication implies that the default source is in use, unless it could be meant for a named source.
+        // The default source needs no declaration. Authentication without any named source shows that it is in use.
         if (signals.authentication().isPresent() && sources.all().isEmpty()) {
             names.add("default");
         }
@@ -73,7 +73,7 @@ class TargetChecklist {
         return names;
     }
 
-    /** Operators can also claim signals, but their tokens are no sign that a worker exists. */
+    /** Returns whether pull workers can claim signals. Operator tokens could too, but do not imply a worker. */
     private static boolean allowsWorkers(DispatchConfig dispatch, AccessConfig access) {
         boolean queueIsOpen = dispatch.authentication()
                 .map(Authentication.NONE::equals)

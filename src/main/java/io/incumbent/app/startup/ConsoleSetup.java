@@ -13,7 +13,10 @@ public final class ConsoleSetup {
 
     private ConsoleSetup() {}
 
-    /** Commands that only print a result are not queued, because they must wait for a slow reader such as a pager. */
+    /**
+     * Writes the output through a queue, so that a slow reader cannot block this process. Commands that only print a
+     * result do not call this, because they must wait for a slow reader such as a pager.
+     */
     public static void queueOutput(LogStream logStream) {
         // Tests and development mode replace the streams and the log handlers while they are in use.
         if (LaunchMode.current() == LaunchMode.NORMAL) {
@@ -23,7 +26,7 @@ public final class ConsoleSetup {
 
     public static void setVerbosity(boolean quiet) {
         if (quiet) {
-            System.setProperty("quarkus.log.console.level", "WARN"); // An option takes precedence over the settings.
+            System.setProperty("quarkus.log.console.level", "WARN"); // Overrides the configured level.
         } else {
             Log.logProgressAsWarnings();
         }

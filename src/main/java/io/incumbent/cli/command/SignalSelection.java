@@ -29,7 +29,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
             Options.RECEIVED_AFTER, "receivedAfter",
             Options.RECEIVED_BEFORE, "receivedBefore");
 
-    /** The filters that cannot narrow down a key. */
+    /** The filters that apply only to bulk operations: all except {@code --source}, which can also qualify a key. */
     static final List<String> BULK_FILTERS = List.of(
             Options.COMPLETED_AFTER,
             Options.COMPLETED_BEFORE,
@@ -78,7 +78,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         return filter;
     }
 
-    /** Returns the filters as they were typed. Unlike their values, this text does not change as time passes. */
+    /** Returns the filters as typed. A relative time stays relative, so the same command yields the same text. */
     String filterText() {
         return BULK_FILTERS.stream()
                 .filter(invocation::has)
@@ -96,7 +96,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         requireOrder(Options.RECEIVED_AFTER, Options.RECEIVED_BEFORE);
         requireOrder(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE);
         if (invocation.has(Options.COMPLETED_AFTER)) {
-            return filter(); // This range ends when the replay begins, on the clock of the database.
+            return filter(); // The server itself ends a range of completion times when the replay begins.
         }
         var before = invocation.option(Options.RECEIVED_BEFORE, Instant.class);
         // Use the instance's clock, because this host's clock may be far from the database's.

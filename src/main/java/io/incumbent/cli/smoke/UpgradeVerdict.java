@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 /**
  * Decides from the polls of the {@link UpgradeCheck} whether the new version works.
  *
- * <p>Each instance counts the failures of its work. The work is therefore stable once a healthy pod of the new version
- * has kept its term and its count for the stable time, and a failed poll in between loses no information.
+ * <p>The work is stable once a healthy pod of the new version has kept its term and its <em>incarnation</em> for the
+ * stable time. An incarnation is a value that changes with every container restart or failure of the work, so a missed
+ * poll hides no failure.
  */
 final class UpgradeVerdict {
 
@@ -24,12 +25,11 @@ final class UpgradeVerdict {
     private final NewVersionFailures failures;
     private final Ticker ticker;
 
-    /** When failing pods fail the check. The first failing poll sets it, and a healthy poll clears it. */
+    /** The end of the grace period for failing pods. The first failing poll sets it, and a healthy one clears it. */
     private Optional<Deadline> podErrorDeadline = Optional.empty();
 
     private Optional<Window> window = Optional.empty();
 
-    /** The conclusion from the polls so far. */
     sealed interface Result {
         record Passed(String reason) implements Result {}
 
@@ -50,9 +50,11 @@ final class UpgradeVerdict {
 
     /** @param historyError why the history could not be read in this poll, if it could not */
     Result judge(List<Replica> replicas, boolean rolloutComplete, Optional<String> historyError, long polledAt) {
-        if (failures.duringCheck().size() >= FAILURE_LIMIT) {
-            return new Result.Failed("the new version keeps failing: " + String.join("; ", failures.duringCheck()));
+        var describedFailures = failures.duringCheck(); // Failed terms and restarts of the leader's containers.
+        if (describedFailures.size() >= FAILURE_LIMIT) {
+            return new Result.Failed("the new version keeps failing: " + String.join("; ", describedFailures));
         }
+        // A failure need not end a term. It then shows only in the instances' counters, without a description.
         boolean failing = failures.hasAny() && replicas.stream().anyMatch(Replica::reportsFailingWork);
         if (failing && failures.reportedDuringCheck() >= FAILURE_LIMIT) {
             return new Result.Failed("the new version keeps failing. Run 'incumbent status' to see the causes.");
@@ -126,7 +128,7 @@ final class UpgradeVerdict {
 
     /** Keeps waiting, unless the new pods have been failing for too long. */
     private Result judgeWithoutWork(List<Replica> replicas) {
-        // A pod that did not respond or is between runs keeps its window. Its next response shows whether it failed.
+        // Discard the window, unless one of its pods did not respond or is between runs and may thus still be healthy.
         window = window.filter(open -> replicas.stream()
                 .filter(replica -> !replica.responded() || replica.isBetweenRuns())
                 .anyMatch(

@@ -65,11 +65,11 @@ public record Invocation(
         return new ParameterException(parsed.commandSpec().commandLine(), message);
     }
 
-    /** Fails with a usage error if one of the options is present. */
-    public void reject(String reason, List<String> options) {
+    /** Fails with a usage error if one of the options is present. The message names what it conflicts with. */
+    public void reject(String conflict, List<String> options) {
         for (var option : options) {
             if (has(option)) {
-                throw usageError("%s cannot be combined with %s.".formatted(option, reason));
+                throw usageError("%s cannot be combined with %s.".formatted(option, conflict));
             }
         }
     }

@@ -40,8 +40,8 @@ import java.util.function.Supplier;
  * changes that were committed while it waited for a lock. The lock and the check are sent in the same round trip that
  * begins the transaction, except for a {@link FencedUpload}.
  *
- * <p>Both statements fail on a PostgreSQL standby, where no claim waits for the lock and the term can be outdated. Each
- * has its own check, because a connection pooler may choose a server for every statement.
+ * <p>On a PostgreSQL replica, no claim waits for the lock and the term can be outdated. The lock and the term check
+ * therefore each fail on a replica, because a connection pooler may choose a different server for every statement.
  */
 @Singleton
 public class Fence {
@@ -182,12 +182,10 @@ public class Fence {
                     .query(connection, work.rowMapper().apply(Optional.of(term)));
             return new FencedResult.Committed<>((T) rows, term);
         } catch (SQLException e) {
-            if (SqlStates.isCommitOutcomeUnknown(e)) {
-                throw outcomeUnknown(term, e);
-            }
+            throwIfOutcomeUnknown(term, e);
             connection.rollback();
-            // A data error can come from the stale-term check or from the caller's statement. Check the term again to
-            // determine which one failed.
+            // ASSERT_TERM rejects a stale term by raising a data error, but the caller's statement can raise one too.
+            // Check the term again to tell them apart.
             if (SqlStates.isDataError(e) && !lockAndCheckTerm(connection, bid, term)) {
                 return new FencedResult.LostLeadership<>(term);
             }
@@ -199,17 +197,17 @@ public class Fence {
         try {
             connection.commit();
         } catch (SQLException e) {
-            if (SqlStates.isCommitOutcomeUnknown(e)) {
-                throw outcomeUnknown(term, e);
-            }
+            throwIfOutcomeUnknown(term, e);
             throw e;
         }
     }
 
-    private static FenceException.OutcomeUnknown outcomeUnknown(Term term, SQLException e) {
-        return new FenceException.OutcomeUnknown(
-                "commit of a fenced transaction got no response, so its outcome is unknown term=" + term + " sqlState="
-                        + e.getSQLState(),
-                e);
+    private static void throwIfOutcomeUnknown(Term term, SQLException e) {
+        if (SqlStates.isCommitOutcomeUnknown(e)) {
+            throw new FenceException.OutcomeUnknown(
+                    "commit of a fenced transaction got no response, so its outcome is unknown term=" + term
+                            + " sqlState=" + e.getSQLState(),
+                    e);
+        }
     }
 }

@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Hands leadership over to an instance of higher priority once that instance has been eligible for the failback delay.
- * Only the leader measures the delay, so it starts again with each term and does not undo a switchover at once. If the
- * work has failed on that instance, the failback also waits for its backoff.
+ * Each leader measures the delay anew in its term, so a failback does not undo a switchover at once. If the work has
+ * failed on the preferred instance, the failback also waits for that instance's backoff.
  */
 public final class Failback implements PollListener {
 
@@ -35,7 +35,7 @@ public final class Failback implements PollListener {
     private final Handover handover;
     private final Map<String, Deadline> dueAt = new TreeMap<>();
     private final AtomicBoolean inProgress = new AtomicBoolean();
-    private Optional<Term> term = Optional.empty();
+    private Optional<Term> lastTerm = Optional.empty();
 
     public Failback(Duration delay, Timing timing, int priority, Handover handover) {
         this.delay = delay;
@@ -58,7 +58,7 @@ public final class Failback implements PollListener {
         var successor = bestDueInstance(preferred, sentAt);
         boolean mayFailBack = currentTerm.isPresent() && poll.commands().pause().isEmpty();
         if (mayFailBack && successor.isPresent() && inProgress.compareAndSet(false, true)) {
-            dueAt.put(successor.get(), Deadline.after(retryDelay, sentAt));
+            dueAt.put(successor.get(), Deadline.after(retryDelay, sentAt)); // In case this attempt fails.
             LOG.info(LogMessage.of("failing back to an instance of higher priority")
                     .with("successor", successor.get()));
             handover.stepDown(StepDownRequest.failback(currentTerm.get(), successor.get()), reply -> {
@@ -70,10 +70,10 @@ public final class Failback implements PollListener {
 
     /** Starts the delay for each preferred instance that is new, or for all of them in a new term. */
     private void updateDueTimes(Optional<Term> currentTerm, Set<String> preferred, long now) {
-        if (!currentTerm.equals(term)) {
+        if (!currentTerm.equals(lastTerm)) {
             dueAt.clear();
         }
-        term = currentTerm;
+        lastTerm = currentTerm;
         dueAt.keySet().retainAll(preferred);
         preferred.forEach(instance -> dueAt.putIfAbsent(instance, Deadline.after(delay, now)));
     }

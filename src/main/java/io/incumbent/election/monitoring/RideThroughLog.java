@@ -22,11 +22,11 @@ public final class RideThroughLog implements TransitionListener {
 
     private final Duration limit;
 
-    // The state after the previous transition. Time alone can change it, so it cannot be derived from "before".
+    // As of the previous transition. Both depend on the time, so the "before" role cannot tell what they were then.
     private boolean wasRiding;
     private boolean wasTrusted;
 
-    /** Set if not all Redis replicas acknowledged the lease the last time, and the term was not renewed since. */
+    /** The latest acknowledgment of the lease, if it lacked a Redis replica. A renewal of the term clears it. */
     private Optional<Acknowledgment> incompleteAcknowledgment = Optional.empty();
 
     public RideThroughLog(Duration limit) {

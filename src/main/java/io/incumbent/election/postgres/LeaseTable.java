@@ -42,6 +42,7 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
     private static final SqlStatement NOTIFY = SqlStatement.load(FILE, "notify");
     private static final SqlStatement READ_NOTIFICATIONS = SqlStatement.load(FILE, "read_notifications");
 
+    /** Acquires the lease for a bid, or renews it for the leader whose {@code record} is given. */
     LeaseRow acquire(Connection connection, Bid bid, Optional<LeaderRecord> record) throws SQLException {
         return prepareRowAndCapExpiry()
                 .then(ACQUIRE.with("group_name", group)
@@ -73,13 +74,13 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
         return updateAndNotify(connection, release, channel, message);
     }
 
-    /** Returns whether the notification was stored, which fails only if the row was deleted concurrently. */
+    /** Returns whether the message was stored in the row. It is not if the row was deleted concurrently. */
     boolean publish(Connection connection, String message, String channel) throws SQLException {
         var publish = PUBLISH.with("group_name", group).with("message", message).with("kept", KEPT_NOTIFICATIONS);
         return updateAndNotify(connection, publish, channel, message);
     }
 
-    /** Returns whether the row was updated. The notification is only a hint, so its failure is not an error. */
+    /** Returns whether the row was updated. The row stores the message, so a failed NOTIFY is not an error. */
     private boolean updateAndNotify(Connection connection, SqlStatement update, String channel, String message)
             throws SQLException {
         boolean updated =

@@ -7,13 +7,12 @@ import java.util.Optional;
 
 /**
  * The transitions of a leader after a PostgreSQL replica has been promoted. The former primary may have issued later
- * terms that the replica lacks, so the leader keeps its term only if it can rule that out. These transitions are
- * applied after {@link LeaderTransitions}, so they see the trust that a response has extended.
- * {@link Continuity} explains the witness, and how Redis vouches that no term was lost.
+ * terms that the replica lacks. The leader keeps its term only if it is still trusted after the promotion, or if Redis
+ * vouches that no term was lost (see {@link Continuity}). Otherwise it steps down.
  */
 record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransitions stepDownTransitions) {
 
-    /** Completes the regular step of a leader. */
+    /** Extends the step of {@link LeaderTransitions}, and so sees any trust that the same event has extended. */
     Step after(Step step, Event event, long now) {
         if (!(step.role() instanceof Leader leader)) {
             return step;
@@ -30,7 +29,10 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
         return step.followedBy(next);
     }
 
-    /** The follow-up requests are exempt from the rate limit, because they are sent only once per promotion. */
+    /**
+     * Handles PostgreSQL's report of a promotion. A trusted leader confirms it, and any other asks Redis to vouch.
+     * Either request is exempt from the rate limit, because it is sent only once per promotion.
+     */
     private Step onInherited(Leader role, TermResponse.Inherited response, long now) {
         if (role.continuity().knowsOf(response)) {
             return Step.to(role);
@@ -61,6 +63,7 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
         return role.verifiedRecord(now).isPresent();
     }
 
+    /** Records that a later leader is ruled out, and repeats the renewal on the new timeline. */
     private Step confirm(Leader role, long now) {
         var confirmed = role.withContinuity(role.continuity().confirmed());
         return Step.to(confirmed, leaderTransitions.renewTerm(confirmed, now));

@@ -59,7 +59,7 @@ final class SessionTransition {
         sessions.replaceAll((_, session) -> session.withoutExpiredReadiness(now));
         updateGrant();
         updateStopLimit();
-        // The report precedes the end of the term, so that the instance does not bid again without a session.
+        // Report the availability before ending the term. Otherwise the instance could bid again without a session.
         boolean available = isAvailable();
         if (available != wasAvailable) {
             commands.add(new SessionCommand.ReportAvailability(available));
@@ -76,6 +76,7 @@ final class SessionTransition {
         stopLimit = limit;
     }
 
+    /** A failback waives the stop timeout only for the current run. Records when that run exceeds the timeout. */
     private void updateStopLimit() {
         if (!(grant instanceof Grant.Active active)) {
             stopLimit = StopLimit.ENFORCED;
@@ -133,8 +134,8 @@ final class SessionTransition {
     }
 
     /**
-     * A client has only one request outstanding, so it sent this one after it had read every earlier response. The
-     * confirmation therefore always applies to the latest grant and the latest request to stop.
+     * Handles IDLE, which confirms that the session is not working and asks for work. The confirmation cannot be stale,
+     * because a client sends a request only after it has read the response to the previous one.
      */
     private void onIdle(long id, boolean strict) {
         sessions.put(id, new Session(Optional.empty(), /* woken= */ false, strict)); // Remembers the strict mode.
@@ -187,7 +188,7 @@ final class SessionTransition {
      * cannot renew the term, so there is no failure if the term was about to expire.
      */
     private void reportUnannouncedEnd(Grant.Active active, WorkFailure.Cause cause) {
-        // A session that is already frozen when a handover begins never receives the request to stop.
+        // A handover marks the grant as stopping, but a frozen session never learns of it and has still failed.
         boolean missedStop = cause == WorkFailure.Cause.UNRESPONSIVE && draining && !active.toldToStop();
         if ((isRunning() || missedStop) && holds(active.term()) && hasTimeToWork()) {
             commands.add(new SessionCommand.ReportFailure(new WorkFailure(active.term(), cause)));
@@ -220,7 +221,7 @@ final class SessionTransition {
         boolean beginsStop = stopping && !active.isStopping();
         var stopTimeoutAt = beginsStop ? startStopTimeout() : active.stopTimeoutAt();
         var deadline = nextDeadline(active);
-        // The response may shorten the deadline, but the grant keeps the later one, because the client may not read it.
+        // The response reflects a shortened validity period. The grant does not, because the client may not read it.
         var validFor =
                 holds(term) ? deadline.earlier(held.orElseThrow().validUntil()).remaining(now) : Duration.ZERO;
         boolean sendsStop = stopTimeoutAt.isPresent();
@@ -228,9 +229,10 @@ final class SessionTransition {
         respond(id, sendsStop ? new Response.Stop(term, validFor) : new Response.Run(term, validFor));
     }
 
+    /** Extends the deadline to the end of the validity period, unless the term is lost or the stop has timed out. */
     private Deadline nextDeadline(Grant.Active active) {
-        boolean isTimeoutEnforced = stopLimit == StopLimit.ENFORCED && Deadline.isDue(active.stopTimeoutAt(), now);
-        return holds(active.term()) && !isTimeoutEnforced
+        boolean stopTimedOut = stopLimit == StopLimit.ENFORCED && Deadline.isDue(active.stopTimeoutAt(), now);
+        return holds(active.term()) && !stopTimedOut
                 ? active.deadline().later(held.orElseThrow().validUntil())
                 : active.deadline();
     }
@@ -276,7 +278,7 @@ final class SessionTransition {
                 }
             }
             case Grant.Spent spent when holds(spent.term()) -> {} // endSpentTerm() ends it.
-            // A held term has not been granted yet. The last ready session may have left during the bid.
+            // If a term is held, no session has it yet. Give it up if the last ready session left during the bid.
             case Grant.None _, Grant.Paused _, Grant.Spent _ -> {
                 if (held.isPresent() && !isAnyReady()) {
                     spend(held.get().term(), Ending.UNRESPONSIVE);
@@ -292,7 +294,7 @@ final class SessionTransition {
     /** Asks the election to end a spent term. The request is repeated once per period, because a handover can fail. */
     private void endSpentTerm() {
         if (grant instanceof Grant.Spent spent && !holds(spent.term())) {
-            updateGrant(); // The instance may already hold a later term.
+            updateGrant(); // The spent term has ended, but a later one may already be held and lack a session.
         }
         if (grant instanceof Grant.Spent(var term, var cause, var endAt) && holds(term) && endAt.hasPassed(now)) {
             commands.add(new SessionCommand.EndTerm(term, cause));
@@ -336,7 +338,7 @@ final class SessionTransition {
         return sessions.keySet().stream().anyMatch(this::isReady);
     }
 
-    /** After a clock jump, the validity period can end before the deadline that a session was given. */
+    /** Unlike {@link #holds}, checks the validity period, which a clock jump can end before a session's deadline. */
     private boolean isValid(Term term) {
         return holds(term) && !held.orElseThrow().validUntil().hasPassed(now);
     }

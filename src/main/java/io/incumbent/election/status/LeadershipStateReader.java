@@ -34,8 +34,8 @@ public record LeadershipStateReader(
     public LeadershipState read() {
         var role = currentRole.get();
         long now = ticker.nanos();
-        var record = role.verifiedRecord(now);
-        var leader = record.or(() -> role.knownLeader(now));
+        var ownRecord = role.verifiedRecord(now);
+        var leader = ownRecord.or(() -> role.knownLeader(now));
         var health = application.flatMap(ApplicationHealth::status);
         boolean eligible = eligibility.forElection().isEmpty();
         var pause = diagnosis.pause().map(current -> new Pause(current.since(), current.reason()));
@@ -49,7 +49,7 @@ public record LeadershipStateReader(
                 identity.group(),
                 identity.instance(),
                 publicRole,
-                record.map(LeaderRecord::term),
+                ownRecord.map(LeaderRecord::term),
                 role instanceof Role.Leader self ? self.trustedUntil().remaining(now) : Duration.ZERO,
                 leader,
                 revision.number(),
@@ -64,7 +64,7 @@ public record LeadershipStateReader(
                 role instanceof Role.Leader self && isRenewalOverdue(self, now));
     }
 
-    /** Each store's validity period begins when the renewal that it has granted was sent. */
+    /** A store's trust runs from when its last granted renewal was sent, so the used part is that renewal's age. */
     private boolean isRenewalOverdue(Role.Leader self, long now) {
         var sinceOldestGrant =
                 timing.trust().minus(self.leaseTrust().earlier(self.termTrust()).remaining(now));

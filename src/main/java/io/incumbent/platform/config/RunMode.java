@@ -18,7 +18,6 @@ public enum RunMode {
     /** Executes a status or operator command through PostgreSQL instead of HTTP, and exits. */
     STATUS;
 
-    /** Returns whether this process participates in the election. */
     public boolean joinsElection() {
         return this == SERVE || this == RUN;
     }

@@ -15,7 +15,7 @@ public record Pipe(int readEnd, int writeEnd) {
         }
     }
 
-    /** Closes both ends. It must be called only once, because the descriptors are reused. */
+    /** Closes both ends. It must be called only once, because the kernel reuses descriptor numbers. */
     public void close() {
         var _ = Libc.CLOSE.call(readEnd);
         var _ = Libc.CLOSE.call(writeEnd);

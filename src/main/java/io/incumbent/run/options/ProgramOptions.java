@@ -39,9 +39,9 @@ public record ProgramOptions(
                 Optional.empty(),
                 KillMode.CONTROL_GROUP,
                 RestartMode.NEVER,
-                false,
+                /* http= */ false,
                 Optional.empty(),
-                false,
+                /* passSettings= */ false,
                 DaemonOptions.DEFAULT);
     }
 
@@ -58,7 +58,7 @@ public record ProgramOptions(
         return job.filter(JobOptions::stdin).isPresent();
     }
 
-    /** Replaces the decoded command with its bytes, which are the last elements of {@link #rawArguments}. */
+    /** Replaces the command, which the JVM has decoded, with its original form from {@link #rawArguments}. */
     public ProgramOptions withRawCommand(List<String> rawArguments) {
         var rawCommand = rawArguments.subList(rawArguments.size() - command.size(), rawArguments.size());
         return new ProgramOptions(rawCommand, explicitStopTimeout, killMode, restart, http, job, passSettings, daemon);
@@ -70,7 +70,7 @@ public record ProgramOptions(
      * @throws CommandLineException if the command cannot be started
      */
     public void validate() {
-        var _ = StandardInput.capture();
+        var _ = StandardInput.capture(); // The first call must precede the opening of any file.
         var _ = launch(Map.of());
     }
 

@@ -60,7 +60,7 @@ final class HedgedRequest<S, T> {
         });
     }
 
-    /** Returns false if no server is left, or if the timer or the previous failure has already started this attempt. */
+    /** Returns whether to start an attempt. Both the timer and the failure of the previous one try to start it. */
     private synchronized boolean markStarted(int index) {
         if (index != started || index == servers.size()) {
             return false;

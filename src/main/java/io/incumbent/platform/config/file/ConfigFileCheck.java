@@ -48,7 +48,7 @@ final class ConfigFileCheck {
     private final List<Problem> problems = new ArrayList<>();
 
     /**
-     * @param referenced the names that are used in expressions, in environment variable form
+     * @param referenced the names that <code>${name}</code> expressions refer to, in environment variable form
      * @param isDefined whether a name is set in the environment or in any file
      */
     ConfigFileCheck(
@@ -77,8 +77,9 @@ final class ConfigFileCheck {
         // For "export incumbent.x=1" in a properties file, the parser reads the key "export", not the intended name.
         var parsedKey = entry.key();
         var intendedName = intendedName(entry.lines().getFirst());
+        // Skip a line without a name, and a .env line that the environment overrides, as when a shell has loaded it.
         if (intendedName.isEmpty() || (file.dotEnv() && environment.containsKey(intendedName))) {
-            return; // A shell or Docker Compose has read this line with its own syntax, and that value is used.
+            return;
         }
         if (isSetting(parsedKey)) {
             checkDuplicate(entry);

@@ -63,13 +63,12 @@ record SetupSteps(
         var version = readVersion(connection);
         var inspector = new LockInspector(identity.group(), StallLimits.forSchemaLock(stallLimit), ticker);
         var nextInspection = new Deadline(ticker.nanos());
-        boolean migrated = false;
-        // Behind a pooler, an attempt applies one migration. The next attempt then follows without a wait.
-        while (version.compatibility() == Compatibility.BEHIND && !migrated) {
+        boolean finished = false;
+        while (version.compatibility() == Compatibility.BEHIND && !finished) {
             var attempt = shouldMigrate()
                     ? tryToMigrate(connection, pending, pooled, lockTimeout)
-                    : new Attempt(/* migrated= */ false, Optional.of(version.message()));
-            migrated = attempt.migrated();
+                    : new Attempt(/* finished= */ false, Optional.of(version.message()));
+            finished = attempt.finished();
             var waitReason = attempt.waitReason();
             if (waitReason.isPresent()) {
                 status.markWaiting(
@@ -104,8 +103,11 @@ record SetupSteps(
         return pooled;
     }
 
-    /** @param waitReason present if another process holds the schema lock or is responsible for migrating */
-    private record Attempt(boolean migrated, Optional<Diagnosis> waitReason) {}
+    /**
+     * @param finished whether this attempt applied the last migration. Behind a pooler, each attempt applies only one.
+     * @param waitReason present if another process holds the schema lock or is responsible for migrating
+     */
+    private record Attempt(boolean finished, Optional<Diagnosis> waitReason) {}
 
     private Attempt tryToMigrate(Connection connection, Migrations pending, boolean pooled, Duration lockTimeout)
             throws SQLException, SetupException {
@@ -114,15 +116,15 @@ record SetupSteps(
             SchemaLock.beginTransaction(connection, config, lockTimeout);
         }
         var lockHolder = SchemaLock.lockOrDescribeHolder(connection, identity.instance());
-        boolean migrated = false;
+        boolean finished = false;
         // Another instance may have migrated before this one acquired the lock.
         if (lockHolder.isEmpty() && readVersion(connection).compatibility() == Compatibility.BEHIND) {
-            migrated = migrate(connection, pending);
+            finished = migrate(connection, pending);
         }
         // Commits the transaction, if there is one. After an exception, closing the connection rolls it back.
         connection.setAutoCommit(true);
         SchemaLock.useSingleMessages(connection, false);
-        return new Attempt(migrated, lockHolder);
+        return new Attempt(finished, lockHolder);
     }
 
     private SchemaVersion readVersion(Connection connection) throws SQLException {
@@ -153,7 +155,7 @@ record SetupSteps(
         boolean isInstance = runMode != RunMode.MIGRATE;
         var location = SchemaLocation.read(connection, config);
         status.setSchema(location.schema());
-        // Installations that predate these settings may reuse a group name with separate Redis servers.
+        // Without these newer settings, older installations may share a group name, each with its own Redis server.
         if (isInstance && (config.name().isPresent() || config.allowMultiple())) {
             location.requireGroupNotElsewhere(connection, identity.group());
         }

@@ -26,7 +26,7 @@ record ClaimStatement(DispatchConfig config) {
     private static final SignalBody OMITTED = new SignalBody(new byte[0]);
 
     /**
-     * The result of a claim.
+     * The result of a claim, or one row of it. A row has at most one signal, and repeats the other components.
      *
      * @param bodiesOmitted whether the bodies are empty placeholders, because {@link LargeBodies} must read them
      * @param takenOver the number of signals whose previous claim expired without an outcome
@@ -59,7 +59,7 @@ record ClaimStatement(DispatchConfig config) {
         }
     }
 
-    /** Builds the statement for one claim. The request must already exclude the paused sources. */
+    /** The request must already exclude the {@code paused} sources. The statement checks that they are unchanged. */
     FencedStatement<Claimed> build(
             String group,
             String owner,

@@ -38,7 +38,7 @@ public class RequestTable {
         }
     }
 
-    /** Identifies the identical requests of a source. */
+    /** Identifies a body within a source. Requests with the same body may be resends of one event. */
     public record Body(String source, ByteBuffer digest) {
         static Body of(SignalRow row) {
             return new Body(row.signal().source(), ByteBuffer.wrap(row.signal().bodyDigest()));
@@ -73,7 +73,6 @@ public class RequestTable {
      */
     Map<Body, List<RecordedRequest>> findRelated(Connection connection, List<SignalRow> rows, Duration span, int limit)
             throws SQLException {
-
         return SignalColumns.bindKeys(SELECT_RELATED, group, rows)
                 .with("span_ms", span)
                 .with("limit", limit)
@@ -85,7 +84,7 @@ public class RequestTable {
     private static RecordedRequest read(ResultSet row) throws SQLException {
         var source = row.getString("source");
         var arrivedAt = Sql.optionalInstant(row, "arrived_at").orElseThrow();
-        var receivedAt = Sql.optionalInstant(row, "received_at").orElse(arrivedAt); // Retention may have deleted it.
+        var receivedAt = Sql.optionalInstant(row, "received_at").orElse(arrivedAt); // The signal may be deleted.
         return new RecordedRequest(
                 new RequestKey(source, row.getString("key")),
                 new Body(source, ByteBuffer.wrap(row.getBytes("body_digest"))),

@@ -37,7 +37,7 @@ public final class SignalColumns {
                 rows, signal -> signal.trace().flatMap(TraceContext::tracestate).orElse(null));
         var headers = textColumn(
                 rows, signal -> signal.headers().map(StoredHeaders::text).orElse(null));
-        // True is encoded as null, so that an empty array is sent in the common case that every body is JSON.
+        // A column of only nulls is sent as an empty array. Most bodies are JSON, so true is encoded as null.
         var jsonFlags = Sql.column(rows, Boolean[]::new, row -> row.signal().json() ? null : false);
         var orderingKeys = textColumn(rows, signal -> signal.orderingKey().orElse(null));
         return insert.with("bodies", bodies)

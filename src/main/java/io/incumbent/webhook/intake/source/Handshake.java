@@ -24,7 +24,7 @@ public final class Handshake {
     /**
      * A condition that distinguishes the handshake from other requests.
      *
-     * @param expected the required value, which can be a secret token, or empty if any value matches
+     * @param expected the required value, or empty if any value matches
      */
     record Condition(Location location, Optional<String> expected) {
 
@@ -36,6 +36,7 @@ public final class Handshake {
                             actual.orElse("").getBytes(UTF_8), expected.get().getBytes(UTF_8));
         }
 
+        /** Omits the expected value, which can be a secret. */
         @Override
         public String toString() {
             return "Condition[" + location + "]";
@@ -67,7 +68,6 @@ public final class Handshake {
                                 condition.location() instanceof Location.BodyField || condition.matches(head));
     }
 
-    /** Returns whether a request is this handshake. */
     public boolean matches(String requestMethod, RequestValues request) {
         return method.name().equals(requestMethod)
                 && conditions.stream().allMatch(condition -> condition.matches(request));

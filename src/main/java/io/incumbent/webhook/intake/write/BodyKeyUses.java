@@ -35,8 +35,8 @@ class BodyKeyUses {
      * The sequence numbers for storing a signal under its key.
      *
      * @param last the number of the last stored use, or 0 if there is none
-     * @param number the number to insert. It is {@code last + 1} if the last use has expired, and otherwise
-     *     {@code last}, which makes the signal a duplicate. It is always 0 for a key supplied by the sender.
+     * @param number the number to insert. It is {@code last + 1} if the last use has expired or there is none, and
+     *     otherwise {@code last}, which makes the signal a duplicate. It is always 0 for a key supplied by the sender.
      */
     record Use(int last, int number) {
 
@@ -64,18 +64,18 @@ class BodyKeyUses {
         if (rows.isEmpty()) {
             return Map.of();
         }
-
         Sql.RowMapper<Map.Entry<UUID, Use>> readUse = result -> {
             int position = result.getInt(1);
             int lastUse = result.getInt(2);
             boolean expired = result.getBoolean(3);
             return Map.entry(rows.get(position - 1).id(), new Use(lastUse, expired ? lastUse + 1 : lastUse));
         };
-        var uses = SignalColumns.bindKeys(SELECT_LAST_USES, identity.group(), rows)
+        return SignalColumns.bindKeys(SELECT_LAST_USES, identity.group(), rows)
                 .with("arrival_times", SignalColumns.arrivalTimes(rows))
                 .with("window_seconds", Sql.column(rows, Integer[]::new, this::windowSeconds))
-                .query(connection, readUse);
-        return uses.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+                .query(connection, readUse)
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** Returns the window in seconds, limited to the retention period and at least one second. */
