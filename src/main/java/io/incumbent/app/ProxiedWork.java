@@ -17,7 +17,6 @@ final class ProxiedWork implements ProxyTarget {
 
     private final WorkMonitor work;
     private final SessionService sessions;
-
     private final Duration stopTimeout;
 
     ProxiedWork(
@@ -29,7 +28,7 @@ final class ProxiedWork implements ProxyTarget {
         this.work = work;
         this.sessions = sessions;
         if (proxy.isEnabled()) {
-            sessions.confirmStarts();
+            sessions.confirmStarts(); // The proxy must not send requests before a session has started its work.
         }
         this.stopTimeout = program.loop().map(ProgramLoop::stopTimeout).orElse(application.stopTimeout());
     }

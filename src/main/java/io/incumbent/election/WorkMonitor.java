@@ -19,8 +19,8 @@ public interface WorkMonitor {
     void reportState(WorkState state, Term term);
 
     /**
-     * Records a failure. Call this before reporting that the work has stopped. An exit that is reported as
-     * {@link WorkFailure.Cause#EXITED_EARLY} is ignored unless it was in fact early.
+     * Records a failure. Call this before reporting that the work has stopped. A failure with the cause
+     * {@link WorkFailure.Cause#EXITED_EARLY} is ignored if the exit was not early, so the caller need not check.
      *
      * @param restarts whether the work will restart in the same term, unless the leader hands over first
      */
@@ -29,7 +29,7 @@ public interface WorkMonitor {
     /** Makes the leader hand over because of the failure that was just reported, even if it is the first one. */
     void requestHandover();
 
-    /** Returns whether the latest run has failed, and the handover that this started has not been rejected. */
+    /** Returns whether the latest run has failed, and the resulting handover has not been rejected. */
     boolean awaitsHandover();
 
     /** Returns the term of the latest run if that run is unhealthy. */

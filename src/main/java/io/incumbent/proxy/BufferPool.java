@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 
 /**
- * Lends kernel memory to either the receive or the send buffers of sockets. Each loan is a fraction of what is left,
- * so the pool cannot be overdrawn. When the pool runs low, it takes back the loans that have been unused the longest.
+ * Lends kernel memory to either the receive or the send buffers of sockets. A loan enlarges a buffer beyond its base
+ * size. Each loan is a fraction of what is left, so the pool cannot be overdrawn. Once more than a quarter of the pool
+ * is lent, it takes back the loans that have been unused the longest.
  */
 final class BufferPool {
 
@@ -66,12 +67,12 @@ final class BufferPool {
         return loan;
     }
 
-    /** Takes back idle loans. Shrinking a buffer does not free its queued data, so a loan lasts until that is gone. */
+    /** Shrinks idle buffers. Queued data still occupies memory, so a loan ends only once its data fits the buffer. */
     void reclaim(long now) {
         while (freeBytes < reclaimBelowBytes && !loans.isEmpty() && now - loans.getFirst().idleAt >= 0) {
             var loan = loans.getFirst();
-            loan.resize(0);
-            if (loan.isDrained()) {
+            loan.resize(/* lentBytes= */ 0);
+            if (loan.queuedDataFits()) {
                 loan.repay();
             } else {
                 loan.extend(now);
@@ -133,20 +134,16 @@ final class BufferPool {
             int size = baseBytes + Math.max(lentBytes, retainedBytes);
             if (size != bufferBytes && socket.isOpen()) {
                 bufferBytes = size;
-                var option =
-                        switch (direction) {
-                            case RECEIVE -> ChannelOption.SO_RCVBUF;
-                            case SEND -> ChannelOption.SO_SNDBUF;
-                        };
+                var option = direction == Direction.RECEIVE ? ChannelOption.SO_RCVBUF : ChannelOption.SO_SNDBUF;
                 socket.config().setOption(option, size);
             }
         }
 
         /**
-         * Returns whether the queued data fits the buffer's current size. Java cannot query the length of a send queue,
-         * but a socket is writable only if its queue fits, or if it has been shut down.
+         * Returns whether the queued data is known to fit the buffer. A receive queue must be empty. Java cannot query
+         * the length of a send queue, but a socket that has not been shut down is writable only if its queue fits.
          */
-        private boolean isDrained() {
+        private boolean queuedDataFits() {
             try {
                 return switch (direction) {
                     case RECEIVE -> !isReady(SelectionKey.OP_READ);

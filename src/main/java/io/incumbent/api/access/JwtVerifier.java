@@ -63,8 +63,8 @@ final class JwtVerifier {
     private volatile JwtConsumer consumer;
 
     /**
-     * Completes when the next reload has finished. Requests wait for the next reload because one that is already in
-     * progress may miss a new key.
+     * Completes, with a meaningless value, when the next reload to start has finished. A request does not wait for a
+     * reload that is already in progress, because that reload may miss the new key.
      */
     private volatile CompletableFuture<Boolean> nextReload = new CompletableFuture<>();
 
@@ -81,7 +81,7 @@ final class JwtVerifier {
         this.groupsClaim = new GroupsClaim(config);
         var files = TlsFiles.caOnly(CA_SETTING, config.ca());
         if (location.regionMatches(true, 0, "http:", 0, 5)) {
-            // "incumbent check" leaves out the warnings of this class, so use the category of the settings.
+            // "incumbent check" hides what this class logs, so log the warning in the category of AccessConfig.
             files.unusedWarning("incumbent.access.keys").ifPresent(Log.of(AccessConfig.class)::warn);
         }
         this.tls = new ReloadingTls(files);
@@ -150,6 +150,7 @@ final class JwtVerifier {
                 var delay = reload(location, keys);
                 currentReload.complete(true);
 
+                // Wait until the delay has elapsed or a reload is requested, but at least for the minimum interval.
                 Thread.sleep(MIN_RELOAD_INTERVAL);
                 var _ = reloadRequests.tryAcquire(
                         delay.minus(MIN_RELOAD_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);

@@ -55,7 +55,7 @@ public class ServerConnections {
         this.standbysStoreSignals = config.standbyPolicy() == StandbyPolicy.STORE;
     }
 
-    /** Installs the tracking handler before all routes that send a response. */
+    /** Tracks connections before any other route runs, and meters a request just before Quarkus authenticates it. */
     void install(@Observes Router router) {
         router.route().order(Integer.MIN_VALUE).handler(this::track);
         router.route().order(-SecurityHandlerPriorities.AUTHENTICATION - 1).handler(context -> {
@@ -105,7 +105,7 @@ public class ServerConnections {
 
     /** Returns whether the request is a POST to a webhook path, with or without a trailing slash. */
     private static boolean isWebhook(RoutingContext context) {
-        var path = context.normalizedPath();
+        var path = context.normalizedPath(); // The most common path is compared directly, to skip the pattern.
         return context.request().method().equals(HttpMethod.POST)
                 && (path.equals("/signals") || INTAKE_PATH.matcher(path).matches());
     }
@@ -120,7 +120,7 @@ public class ServerConnections {
         }
     }
 
-    /** After leadership is lost, each run is one idle tick, so a connection is closed once it stays idle. */
+    /** Runs once per tick. While this instance is not the leader, a connection closes after a few idle ticks. */
     private void closeIfLeadershipLost() {
         checkScheduled.set(false);
         var leaderConnections = openConnections.values().stream()

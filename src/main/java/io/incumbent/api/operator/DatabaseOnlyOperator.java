@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /**
  * Executes operator commands through PostgreSQL alone, for a process that does not take part in the election. The
- * requests and responses match {@link OperatorResource}. The database role replaces the token.
+ * requests and responses match {@link OperatorResource}. A database role identifies the caller instead of a token.
  */
 @Singleton
 public final class DatabaseOnlyOperator {

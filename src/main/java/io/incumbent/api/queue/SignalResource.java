@@ -43,8 +43,8 @@ class SignalResource {
 
     private static final Duration MAX_WAIT_FOR_MEMORY = Duration.ofSeconds(2);
 
-    /** Limits the bodies that are being returned to 1/16 of the heap. Each takes several times its size. */
-    private final RequestQuota bodyBytes = new RequestQuota(16);
+    /** Limits the bodies being returned to 1/16 of the heap, because a response needs several times a body's size. */
+    private final RequestQuota bodyBytes = new RequestQuota(/* heapBytesPerUnit= */ 16);
 
     private final SignalQueries signals;
     private final ManualRetry manualRetry;
@@ -107,8 +107,7 @@ class SignalResource {
         return switch (manualRetry.retry(signal, callerDescriber.describe(request))) {
             case RetryResult.Queued() -> statusResponse(signal, DeliveryStatus.QUEUED);
             case RetryResult.NotRetryable(var status) ->
-                notWaiting(
-                        "The signal is %s. Only DEAD, FAILED or COMPLETED signals can be retried.".formatted(status));
+                conflict("The signal is %s. Only DEAD, FAILED or COMPLETED signals can be retried.".formatted(status));
             case RetryResult.NotFound() -> Problem.noSuchSignal().toResponse();
         };
     }
@@ -122,13 +121,12 @@ class SignalResource {
         return switch (operations.delete(signal, new QueueCommand(callerDescriber.describe(request), body.reason()))) {
             case DELETED -> statusResponse(signal, DeliveryStatus.DELETED);
             case IN_PROGRESS ->
-                notWaiting(
-                        "The signal is being delivered. Pause its source, and delete it once the attempt has ended.");
+                conflict("The signal is being delivered. Pause its source, and delete it once the attempt has ended.");
             case NOT_FOUND -> Problem.noSuchSignal().toResponse();
         };
     }
 
-    private static Response notWaiting(String detail) {
+    private static Response conflict(String detail) {
         return Problem.of(409, "not-waiting", detail).toResponse();
     }
 

@@ -28,7 +28,7 @@ final class LockCheck {
     static List<Result> run(Connection connection, String group) throws SQLException {
         try {
             var results = new ArrayList<Result>();
-            if (PgpoolFailover.followsTermination(connection)) {
+            if (PgpoolFailover.failsOverOnTermination(connection)) {
                 results.add(Result.of(NAME, Status.WARNING, PgpoolFailover.RISK));
             }
             for (var holder : findBlockers(connection, group)) {

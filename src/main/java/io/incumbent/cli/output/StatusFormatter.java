@@ -11,7 +11,7 @@ public final class StatusFormatter {
 
     private StatusFormatter() {}
 
-    /** Formats the verdict of the status model, followed by a blank line. Returns nothing if there is no model. */
+    /** Formats the group's state, rejected signals, runs and failures. Returns nothing if the document is missing. */
     public static String summary(JsonNode model) {
         var lines = line("", model.path("title"))
                 + line("", model.path("reason"))
@@ -95,6 +95,6 @@ public final class StatusFormatter {
     }
 
     public static String groupLine(String group) {
-        return "Group: " + LogText.oneLine(group) + System.lineSeparator();
+        return "Group: %s%n".formatted(LogText.oneLine(group));
     }
 }

@@ -33,7 +33,7 @@ public final class ConsentDriver implements TransitionListener {
     private volatile ConsentState state;
     private Optional<Deadline> wakeAt = Optional.empty();
 
-    /** Whether the latest request for the lease was only a probe because of a promise. */
+    /** Whether a promise not to bid made this standby only probe the lease when its latest bid was due. */
     private boolean bidWithheld;
 
     private boolean leaseIsFree;
@@ -58,7 +58,7 @@ public final class ConsentDriver implements TransitionListener {
         return state.promisedUntil().isEmpty();
     }
 
-    /** Returns whether another leader has asked for consent, and has reported a validity period that has not ended. */
+    /** Returns whether the given leader has requested consent, and the validity period it reported has not ended. */
     public boolean isRidingThrough(Bid leader, long now) {
         var received = state.received();
         if (received.isEmpty()) {
@@ -76,23 +76,24 @@ public final class ConsentDriver implements TransitionListener {
 
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
-        if (step.role() instanceof Role.Stopped) {
+        var role = step.role();
+        if (role instanceof Role.Stopped) {
             return; // The clients of the stores may already be closed.
         }
-        if (before instanceof Role.Standby && step.role() instanceof Role.Bidding) {
+        if (before instanceof Role.Standby && role instanceof Role.Bidding) {
             bidWithheld = !mayBid();
         }
-        // A replaced leader cannot bid before it has stepped down.
-        boolean couldLead = canTakeOver.getAsBoolean() && !(step.role() instanceof Role.Leader);
-        var context = new ConsentMachine.Context(step.role(), couldLead, missesNotifications.getAsBoolean(), now);
+        // A leader that has been replaced cannot take over yet, because it must step down before it can bid.
+        boolean couldLead = canTakeOver.getAsBoolean() && !(role instanceof Role.Leader);
+        var context = new ConsentMachine.Context(role, couldLead, missesNotifications.getAsBoolean(), now);
         var result = machine.next(state, event, context);
         var reply = result.state().reply();
         boolean isNewReply = reply.isPresent() && !reply.equals(state.reply());
         state = result.state();
         wakeAt = result.wakeAt();
-        outlook.update(step.role(), event, state.highestTerm(), now);
+        outlook.update(role, event, state.highestTerm(), now);
         result.calls().forEach(call -> calls.start(call, now));
-        bidIfPromiseEnded(step.role(), event);
+        bidIfPromiseEnded(role, event);
         if (isNewReply && reply.get() instanceof ConsentReply.Veto veto) {
             LOG.warn(LogMessage.of("the leader cannot renew its term, but this instance can write to PostgreSQL;"
                             + " vetoing the ride-through so that a standby takes over")
@@ -100,9 +101,10 @@ public final class ConsentDriver implements TransitionListener {
         }
     }
 
+    /** Triggers the bid that a promise has withheld, once the promise has ended and the lease is free. */
     private void bidIfPromiseEnded(Role role, Event event) {
         if (event instanceof Event.LeaseResponded responded) {
-            // A probe gets this response whenever the lease is free, even if it is not reserved.
+            // Despite its name, Reserved is the response to every probe that finds the lease free.
             leaseIsFree = responded.response() instanceof LeaseResponse.Reserved;
         }
         if (bidWithheld && leaseIsFree && mayBid() && role instanceof Role.Standby) {

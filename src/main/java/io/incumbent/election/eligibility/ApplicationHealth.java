@@ -17,9 +17,10 @@ import java.util.Optional;
 /**
  * Performs the health checks, passes their results to the {@link WorkTracker}, and describes them.
  *
- * <p>The health of an application that also runs on standbys affects eligibility. One failed check disqualifies this
- * instance as a successor, but a leader steps down only after several. If all applications fail at the same time, the
- * standbys are therefore disqualified first, and the leader keeps leadership.
+ * <p>A <em>program</em> is checked only while it runs on the leader. An <em>application</em> also runs on standbys, so
+ * its health affects eligibility. One failed check disqualifies this instance as a successor, but a leader steps down
+ * only after several. If all applications fail at the same time, the standbys are therefore disqualified first, and the
+ * leader keeps leadership.
  */
 public final class ApplicationHealth {
 
@@ -34,9 +35,8 @@ public final class ApplicationHealth {
 
     private boolean firstCheckDone;
 
-    /** The latest runs for which a slow start and a missed start timeout have been logged. */
+    // The numbers of the latest runs that were logged as starting slowly or late. Each is logged once per run.
     private long slowRun;
-
     private long lateRun;
 
     private Instant failingSince = Instant.now();
@@ -74,14 +74,15 @@ public final class ApplicationHealth {
 
     private Probe.Result runProbe(Kind kind, WorkRun current) throws InterruptedException {
         var probe = settings.probe(kind);
-        boolean delayed = current.age().compareTo(probe.initialDelay()) < 0;
-        if (delayed && kind != Kind.LIVENESS) {
-            return new Probe.Failed("the initial delay has not elapsed");
-        }
-        // The liveness probe ignores its initial delay until its first success, because requests wait for that
-        // success. Failed checks do no harm in the meantime: only the start timeout can fail the program.
-        if (delayed && !current.awaitsCheck()) {
-            return Probe.PASSED;
+        if (current.age().compareTo(probe.initialDelay()) < 0) {
+            if (kind != Kind.LIVENESS) {
+                return new Probe.Failed("the initial delay has not elapsed");
+            }
+            // Requests wait for the first passed check, so until then the liveness probe runs despite its initial
+            // delay. Failed checks do no harm in the meantime: only the start timeout can fail the program.
+            if (!current.awaitsCheck()) {
+                return Probe.PASSED;
+            }
         }
         try {
             return probe.run();
@@ -96,12 +97,12 @@ public final class ApplicationHealth {
         boolean notReady = kind == Kind.READINESS && !passed;
         var after = work.applyAndGet(notReady ? new WorkEvent.NotReady(run) : new WorkEvent.Checked(run, passed));
         if (!before.acceptsCheck(run)) {
-            return;
+            return; // The run has ended since the check began.
         }
         boolean healthy = after.isHealthy();
         var now = Instant.now();
         if (before.run().awaitsCheck()) {
-            failingSince = now.minus(before.run().age());
+            failingSince = now.minus(before.run().age()); // No check has passed since the run started.
         } else if (before.failedChecks() == 0) {
             failingSince = now;
         }
@@ -117,26 +118,27 @@ public final class ApplicationHealth {
     }
 
     /** Logs every change as a warning, because {@code incumbent run} hides lower levels by default. */
-    private void logProgram(Kind kind, Probe.Result checked, WorkRun before, WorkRun run) {
-        var result = " (" + settings.probe(kind) + "): " + status.detail();
-        if (checked instanceof Probe.Failed failed && failed.lastLine().isPresent()) {
-            result += "; last line of output: " + failed.lastLine().get();
+    private void logProgram(Kind kind, Probe.Result result, WorkRun before, WorkRun after) {
+        var details = " (" + settings.probe(kind) + "): " + status.detail();
+        if (result instanceof Probe.Failed failed && failed.lastLine().isPresent()) {
+            details += "; last line of output: " + failed.lastLine().get();
         }
-        boolean startsToFail = run.state() == WorkState.FAILED && before.state() != WorkState.FAILED;
-        boolean becomesReady = run.state() == WorkState.RUNNING && before.state() != WorkState.RUNNING;
-        boolean startsSlowly = run.state() == WorkState.STARTING && run.age().compareTo(SLOW_START) > 0;
+        boolean startsToFail = after.state() == WorkState.FAILED && before.state() != WorkState.FAILED;
+        boolean becomesReady = after.state() == WorkState.RUNNING && before.state() != WorkState.RUNNING;
+        boolean startsSlowly =
+                after.state() == WorkState.STARTING && after.age().compareTo(SLOW_START) > 0;
         boolean warnedBefore = before.number() == slowRun || before.state() == WorkState.FAILED;
-        if (startsToFail && run.awaitsCheck()) {
-            LOG.warn("the program did not pass its health check within incumbent.application.start-timeout" + result);
+        if (startsToFail && after.awaitsCheck()) {
+            LOG.warn("the program did not pass its health check within incumbent.application.start-timeout" + details);
         } else if (startsToFail) {
-            LOG.warn("the program has failed its health check" + result);
-        } else if (lateRun != run.number() && isAliveButLate(run)) {
-            lateRun = run.number();
-            slowRun = run.number(); // This warning replaces the one about a slow start.
-            LOG.warn("the program is not ready after incumbent.application.start-timeout, but keeps running" + result);
-        } else if (slowRun != run.number() && startsSlowly) {
-            slowRun = run.number();
-            LOG.warn("waiting for the program to pass its first health check" + result);
+            LOG.warn("the program has failed its health check" + details);
+        } else if (lateRun != after.number() && isAliveButLate(after)) {
+            lateRun = after.number();
+            slowRun = after.number(); // This warning replaces the one about a slow start.
+            LOG.warn("the program is not ready after incumbent.application.start-timeout, but keeps running" + details);
+        } else if (slowRun != after.number() && startsSlowly) {
+            slowRun = after.number();
+            LOG.warn("waiting for the program to pass its first health check" + details);
         } else if (becomesReady && warnedBefore) {
             LOG.warn("the program has passed its health check");
         }
@@ -146,11 +148,11 @@ public final class ApplicationHealth {
         return !run.awaitsCheck() && work.start().filter(WorkStart::isLate).isPresent();
     }
 
-    private void updateEligibility(boolean passed, boolean changed) {
-        if (changed && status.healthy()) {
+    private void updateEligibility(boolean passed, boolean shouldLog) {
+        if (shouldLog && status.healthy()) {
             LOG.info("the application at " + settings.probe(Kind.LIVENESS)
                     + " is healthy, so it no longer prevents this instance from being elected");
-        } else if (changed) {
+        } else if (shouldLog) {
             LOG.warn("this instance is not eligible for election because "
                     + unhealthy().description());
         }

@@ -52,7 +52,7 @@ public final class LeaderChangeLog implements TransitionListener {
         lastLeader = leader;
         var record = leader.get();
         if (own.isPresent()) {
-            threads.schedule(QUERY_DELAY, () -> logTakeover(record, 1));
+            threads.schedule(QUERY_DELAY, () -> logTakeover(record, /* attempt= */ 1));
         } else {
             LOG.info(LogMessage.of("this instance is a standby")
                     .with("leader", LogText.sanitizeValue(record.instance()))

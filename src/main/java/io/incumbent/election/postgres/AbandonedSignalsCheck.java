@@ -46,12 +46,13 @@ public class AbandonedSignalsCheck {
                 connection -> SELECT_ABANDONED_GROUPS.with("group_name", group).query(connection, mapper));
         for (var abandoned : abandonedGroups) {
             if (reportedGroups.add(abandoned.name())) {
+                var name = LogText.sanitizeValue(abandoned.name());
                 LOG.warn(LogMessage.of("signals are queued in a group that has no running instance and will not"
                                 + " be delivered")
                         .with("signals", abandoned.signals())
-                        .with("group", LogText.sanitizeValue(abandoned.name()))
+                        .with("group", name)
                         .append(". If incumbent.election.group was previously "
-                                + LogText.sanitizeValue(abandoned.name())
+                                + name
                                 + ", move them to the current group by running this statement as the table owner: "
                                 + abandoned.moveStatement()));
             }

@@ -22,12 +22,12 @@ public sealed interface TermResponse {
     record Reserved(Duration remaining) implements TermResponse {}
 
     /**
-     * Nothing else prevents the request, but the server has been promoted since the term was last granted, and the
-     * request did not name its timeline.
+     * PostgreSQL has been promoted since the term was last granted, so it may have lost later terms. The request would
+     * have been granted if it had confirmed the server's new timeline. {@link Continuity} decides when it may do so.
      *
      * @param timeline the server's timeline
-     * @param witness the witness that was stored with the term
-     * @param remaining the time until a claim no longer needs Redis to vouch for it
+     * @param witness identifies the Redis primary that had granted the lease when the term was stored
+     * @param remaining the time until a claim succeeds even if Redis cannot vouch that no term was lost
      */
     record Inherited(long timeline, Optional<String> witness, Duration remaining) implements TermResponse {}
 

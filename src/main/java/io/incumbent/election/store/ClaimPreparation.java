@@ -7,7 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Prepares this instance to claim a term, and undoes the preparation if no claim follows. */
+/** Opens the connection for a claim's read-back ahead of the claim, and closes it if no claim follows. */
 public final class ClaimPreparation {
 
     /** How long a prepared connection stays open. A successor bids well within this time. */
@@ -23,20 +23,20 @@ public final class ClaimPreparation {
         this.threads = threads;
     }
 
-    /** Starts a preparation. The callback receives whether this instance could claim and verify a term. */
+    /** Opens the connection, and tells the callback whether this instance could claim and verify a term. */
     public void start(Consumer<Boolean> onComplete) {
         submit(stores.terms()::prepareClaim, onComplete);
     }
 
-    /** Only opens the connection for the read-back. A complete preparation would delay a bid that is imminent. */
+    /** Only opens the connection, because the test that {@link #start} performs would delay an imminent bid. */
     public void startLogin() {
-        submit(Executors.callable(stores.terms()::logInEarly, true), _ -> {});
+        submit(Executors.callable(stores.terms()::logInEarly, /* result= */ true), _ -> {});
     }
 
     private void submit(Callable<Boolean> preparation, Consumer<Boolean> onComplete) {
         long current = latest.incrementAndGet();
         stores.submit(CallKind.READ_BACK, preparation, result -> {
-            // A call that has failed or timed out may have opened the connection anyway.
+            // Schedule this even after a failure or a timeout, because the call may still have opened the connection.
             threads.schedule(LIFETIME, () -> {
                 if (latest.get() == current) {
                     stores.terms().discardPreparedClaim();

@@ -41,8 +41,8 @@ public interface LeaseStore {
     LeaseResponse probe(Duration timeout);
 
     /**
-     * Throws if this instance could not acquire and renew a free lease, or could not after losing its connection. It
-     * neither acquires nor changes the lease.
+     * Tests whether this instance could acquire and renew a free lease, even if it had to reconnect first, and throws
+     * if not. It neither acquires nor changes the lease.
      */
     void checkAccess(Duration timeout);
 

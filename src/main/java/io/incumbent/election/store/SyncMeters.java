@@ -132,6 +132,7 @@ public class SyncMeters {
         consumer.accept("Success", successes);
         consumer.accept("Failure", failures);
         consumer.accept("FailureRate", (double) failures / Math.max(1, successes + failures));
+        // The means are NaN before the first call, and are then reported as absent.
         consumer.accept(
                 "RecentFailureRate",
                 Optional.of(meters.mean(CompletedCall::failures)).filter(Double::isFinite));

@@ -43,6 +43,8 @@ public final class TimeLimitedCalls implements StoreCalls {
     private final FailureMessage postgres;
     private final FailureMessage redis;
     private final Map<Store, OutageLog> outageLogs = new EnumMap<>(Store.class);
+
+    /** The failures of {@link #check}, which are tracked separately so that they do not affect {@link #status}. */
     private final Map<Store, OutageLog> checkLogs = new EnumMap<>(Store.class);
 
     /**
@@ -60,7 +62,7 @@ public final class TimeLimitedCalls implements StoreCalls {
         this.leaseStore = leaseStore;
         this.postgres = postgres;
         this.redis = redis;
-        // A failed check is logged later, so that an outage of the whole store is detected first.
+        // Checks also fail during an outage. They must fail for longer to be logged, so that the outage comes first.
         var minCheckOutage = minOutage.multipliedBy(3);
         for (var store : Store.values()) {
             outageLogs.put(store, newLog(store, store.failureMessage, store.recoveryMessage, minOutage, clock));
@@ -94,7 +96,7 @@ public final class TimeLimitedCalls implements StoreCalls {
     public void check(CallKind kind, Duration timeout, Runnable call, Consumer<Optional<String>> callback) {
         var store = kind.store(leaseStore);
         var log = Objects.requireNonNull(checkLogs.get(store));
-        var code = new AtomicReference<>("timeout"); // Remains if the call ends without a reported failure.
+        var code = new AtomicReference<>("timeout"); // A very short timeout or an interrupt skips onFailure.
         Consumer<Throwable> onFailure = cause -> {
             code.set(messageFor(store).kind(cause).code());
             if (!hasLoggedOutage(store)) {
@@ -103,13 +105,13 @@ public final class TimeLimitedCalls implements StoreCalls {
         };
         start(
                 timeout,
-                Executors.callable(call, true),
+                Executors.callable(call, /* result= */ true),
                 log::recordSuccess,
                 onFailure,
                 response -> callback.accept(response.isPresent() ? Optional.empty() : Optional.of(code.get())));
     }
 
-    /** A read-back is covered by the outage log of PostgreSQL. */
+    /** For {@link Store#READ_BACK}, an outage of PostgreSQL counts, because it also explains a failed read-back. */
     private boolean hasLoggedOutage(Store store) {
         return status(store == Store.REDIS ? Store.REDIS : Store.POSTGRES)
                 .filter(status -> !status.reachable())

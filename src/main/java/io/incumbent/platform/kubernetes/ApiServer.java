@@ -12,7 +12,6 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
 import io.incumbent.platform.network.UnderscoreHostTls;
 import io.incumbent.platform.time.Backoff;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -47,7 +46,7 @@ public final class ApiServer {
 
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Limits how long a single response can keep the Service from being routed to a new leader. */
+    /** Caps Retry-After, because the Service cannot be routed to a new leader while the caller waits to retry. */
     private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(1);
 
     /**
@@ -184,7 +183,7 @@ public final class ApiServer {
         }
         // Nest the callbacks so that the body handler is attached on the event loop. Attaching it from this thread
         // could miss the first bytes of the response.
-        Future<Response> pendingResponse = httpClient()
+        var pendingResponse = httpClient()
                 .request(request)
                 .compose(httpRequest -> httpRequest.send(Buffer.buffer(body)).compose(response -> response.body()
                         .map(bytes -> new Response(
@@ -198,7 +197,7 @@ public final class ApiServer {
             return result;
         } catch (TimeoutException e) {
             var waited = timeout;
-            timeout = Backoff.doubled(timeout, 1, MAX_TIMEOUT);
+            timeout = Backoff.doubled(timeout, /* times= */ 1, MAX_TIMEOUT);
             throw handleNoResponse(verb, resource, "timed out after " + DurationText.of(waited), e);
         } catch (ExecutionException e) {
             var cause = Objects.requireNonNull(e.getCause());

@@ -73,7 +73,7 @@ final class SslContextInNativeImage {
                 keyStoreType,
                 endpointIdentificationAlgorithm,
                 new ResumptionController());
-        return (SslContext) context;
+        return (SslContext) context; // In the native image, the alias below stands for Netty's subclass.
     }
 
     @TargetClass(className = "io.netty.handler.ssl.JdkSslClientContext")

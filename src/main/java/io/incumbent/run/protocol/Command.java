@@ -15,11 +15,13 @@ public sealed interface Command {
     /** Sends an OS signal to the processes that were reparented to the supervisor. */
     record SignalChildren(int number) implements Command {}
 
-    /** Checks whether any process is outside the session of the main process. */
+    /** Checks whether any process has left the POSIX session of the main process, as a daemon does. */
     record CheckForDaemon(int session) implements Command {}
 
+    /** Sends SIGTERM to all processes. */
     record TerminateAll() implements Command {}
 
+    /** Sends SIGTERM to the main process only. */
     record TerminateMain(int pid) implements Command {}
 
     /** Sends SIGTERM to the processes that were reparented to the supervisor, unless they have already received it. */

@@ -37,6 +37,7 @@ record ClaimRunner(
 
     /** Starts a claim on another thread. */
     void start(PlannedClaim plan) {
+        // The claim also records the completed deliveries of signals that have an ordering key.
         var completed = inProgress.orderedCompletions().takeForClaim();
         threads.execute(() -> claim(plan, completed));
     }
@@ -77,25 +78,25 @@ record ClaimRunner(
 
     /** Claims from the sources that {@link SourceRotation} prefers, if any, and fills up the claim from all sources. */
     private ClaimResult claimAndDeliver(ClaimRequest request) throws SQLException {
-        var delivered = new ArrayList<ClaimedSignal>();
+        var claimed = new ArrayList<ClaimedSignal>();
         var preferred = rotation.nextTurn(ticker.nanos());
         if (preferred.isPresent()) {
-            var turn = claimOnce(request.withSources(preferred.get()));
-            if (turn instanceof ClaimResult.Claimed(var signals, var _, var _)) {
+            var preferredResult = claimOnce(request.withSources(preferred.get()));
+            if (preferredResult instanceof ClaimResult.Claimed(var signals, var _, var _)) {
                 rotation.recordTurn(signals, request.max());
                 if (signals.size() == request.max()) {
-                    return turn;
+                    return preferredResult;
                 }
-                delivered.addAll(signals);
+                claimed.addAll(signals);
             }
         }
 
-        var rest = request.minus(delivered);
+        var rest = request.minus(claimed);
         var result = claimOnce(rest);
         if (result instanceof ClaimResult.Claimed(var signals, var hasMore, var requestedAt)) {
             rotation.recordClaim(signals, rest.max());
-            delivered.addAll(signals);
-            return new ClaimResult.Claimed(delivered, hasMore, requestedAt);
+            claimed.addAll(signals);
+            return new ClaimResult.Claimed(claimed, hasMore, requestedAt);
         }
         return result;
     }

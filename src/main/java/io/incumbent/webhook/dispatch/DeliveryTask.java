@@ -34,7 +34,7 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
 
     /**
      * @param deadline when the claim expires, measured from before the claim statement was sent
-     * @param sendingAllowed whether the dispatcher is not paused, and may still act under the claim's term
+     * @param sendingAllowed false while the dispatcher is paused, or may no longer act under the claim's term
      */
     DeliveryTask(ClaimedSignal signal, Deadline deadline, Ticker ticker, BooleanSupplier sendingAllowed) {
         this.signal = signal;
@@ -52,8 +52,8 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
     }
 
     /**
-     * Returns whether the signal may be sent, after which the task can no longer be canceled. The deadline is checked
-     * last, in case the thread was paused during the other checks.
+     * Returns whether the signal may be sent, and marks it as being sent so that the task can no longer be canceled.
+     * The deadline is checked last, in case the thread was paused during the other checks.
      */
     @Override
     public boolean maySend() {

@@ -37,14 +37,14 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 public final class ConfigFiles {
 
-    /** Replaces the working directory for commands that ignore its files. */
+    /** The directory to pass for a command that must not read the files in its working directory. */
     public static final String NO_DIRECTORY = "/dev/null";
 
     private static final String LOCATIONS = "quarkus.config.locations";
     private static final int CONFIG_DIRECTORY_ORDINAL = 260;
     private static final int CLASS_PATH_ORDINAL = 250;
     private static final Pattern EXPRESSION = Pattern.compile("\\$\\{([^{}$:]+)");
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
+    private static final Pattern DOT_ENV_EXPRESSION = Pattern.compile("\\$\\{?(\\w+)");
     private static final Pattern PROFILE_FILE = Pattern.compile("application-(.+)\\.properties");
 
     private final Path directory;
@@ -88,6 +88,7 @@ public final class ConfigFiles {
      * @throws ConfigurationException if a line that may set this key is invalid
      */
     public Optional<String> setting(String key) {
+        // The locations and the profile matter too, because they determine which files and lines can set the key.
         var names = Stream.of(key, Problem.ANY_SETTING, LOCATIONS, "quarkus.profile")
                 .map(SettingNames::toVariable)
                 .toList();
@@ -159,7 +160,7 @@ public final class ConfigFiles {
         return file.map(ConfigOption::load).stream().toList();
     }
 
-    /** An unread file is fatal only if one of its settings is not set anywhere else. Another tool may read the file. */
+    /** Another tool may pass on the file's settings, so the problem is fatal only if one is not set anywhere else. */
     private Optional<Problem> checkUnreadFile(Path file, Predicate<String> isRelevant) {
         var settings = UnreadFiles.settings(file)
                 .filter(setting -> isRelevant.test(setting.name()))
@@ -187,7 +188,7 @@ public final class ConfigFiles {
                 .anyMatch(key -> SettingNames.toBaseVariable(key).equals(variable));
     }
 
-    /** The file of an inactive profile does not count, because it is skipped on purpose. */
+    /** The file of an inactive profile does not count as unread, because it is skipped on purpose. */
     private boolean isUnread(Path file) {
         return loaded.keySet().stream().noneMatch(path -> isSameFile(path, file)) && !isForInactiveProfile(file);
     }
@@ -223,7 +224,7 @@ public final class ConfigFiles {
     private Set<String> referencedVariables() {
         var references = new ArrayList<MatchResult>();
         for (var file : loaded.values()) {
-            var syntax = file.dotEnv() ? VARIABLE : EXPRESSION; // Only a .env file can omit the braces.
+            var syntax = file.dotEnv() ? DOT_ENV_EXPRESSION : EXPRESSION; // Only a .env file can omit the braces.
             for (var entry : file.entries()) {
                 if (!file.dotEnv() || SettingNames.hasKnownPrefix(entry.key())) {
                     entry.lines().forEach(line -> syntax.matcher(line).results().forEach(references::add));
@@ -246,7 +247,7 @@ public final class ConfigFiles {
         }
     }
 
-    /** As a source factory, it loads {@code quarkus.config.locations}. It adds each local file to {@link #loaded}. */
+    /** Adds each local file that it reads to {@link #loaded}. When used as a source, it reads {@link #LOCATIONS}. */
     private final class PropertiesLoader extends PropertiesLocationConfigSourceFactory {
 
         List<ConfigSource> load(Path file) {

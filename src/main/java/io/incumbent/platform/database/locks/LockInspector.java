@@ -72,7 +72,7 @@ public final class LockInspector {
     }
 
     private boolean mayTerminate(Connection connection) throws SQLException {
-        if (!PgpoolFailover.followsTermination(connection)) {
+        if (!PgpoolFailover.failsOverOnTermination(connection)) {
             return true;
         }
         if (warnings.shouldLog("pgpool")) {

@@ -20,16 +20,16 @@ public final class PgpoolFailover {
             "Turn off failover_on_backend_error and failover_on_backend_shutdown in Pgpool-II 4.3 or later, or connect"
                     + " directly to the primary.");
 
-    /** Releases before 4.3 lack the second setting, and behave as if it were on. */
+    /** Each counts as on unless it is reported as off. Releases before 4.3 lack the second, but act as if it is on. */
     private static final Set<String> TRIGGERS = Set.of("failover_on_backend_error", "failover_on_backend_shutdown");
 
-    /** Only its own commands reveal Pgpool-II. The comment is for readers of PostgreSQL's log. */
+    /** Only Pgpool-II understands this command. PostgreSQL logs it as an error, which the SQL comment explains. */
     private static final String SHOW_SETTINGS = "PGPOOL SHOW ALL /* Incumbent expects an error without Pgpool-II */";
 
     private PgpoolFailover() {}
 
     /** Call this rarely, because PostgreSQL logs an error for it. The connection must be in autocommit mode. */
-    public static boolean followsTermination(Connection connection) throws SQLException {
+    public static boolean failsOverOnTermination(Connection connection) throws SQLException {
         // Pgpool-II recognizes its commands only in the simple protocol.
         var executor = connection.unwrap(BaseConnection.class).getQueryExecutor();
         var previousMode = executor.getPreferQueryMode();
@@ -44,7 +44,7 @@ public final class PgpoolFailover {
             }
             return !enabled.isEmpty();
         } catch (SQLException e) {
-            // Other proxies may reject the command with any error code.
+            // PostgreSQL or another proxy rejected the command, with any error code, unless the connection was lost.
             if (executor.isClosed()) {
                 throw e;
             }

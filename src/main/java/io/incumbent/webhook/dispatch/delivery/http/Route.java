@@ -56,7 +56,8 @@ public record Route(HttpTarget target, Optional<HttpProxy> proxy) {
             credentials.ifPresent(login -> tunnel.setUsername(login.username()).setPassword(login.password()));
             return options.setProxyOptions(tunnel);
         }
-        // ProxyOptions would omit the brackets around an IPv6 address in the request line.
+        // Plain HTTP is sent to the proxy with the target's full URL in the request line. ProxyOptions could do that,
+        // but would omit the brackets around an IPv6 address.
         credentials.ifPresent(login -> options.putHeader("Proxy-Authorization", login.headerValue()));
         return options.setServer(socketAddress(address, proxyPort)).setURI(target.name() + target.pathAndQuery());
     }
@@ -79,6 +80,7 @@ public record Route(HttpTarget target, Optional<HttpProxy> proxy) {
         return switch (result) {
             case NotConnected(var reason) -> new NotConnected(prefix + reason);
             case NoResponse(var reason) -> new NoResponse(prefix + reason);
+            // Through an HTTPS tunnel, only the target can respond. With plain HTTP, the proxy may have responded.
             case Response response -> target.secure() ? response : attributeForwarded(response, prefix);
             case NotPermitted _ -> result;
         };
