@@ -44,7 +44,7 @@ public class Checklist {
         this.ports = ports;
         checks.addAll(stores.checks());
         checks.addAll(targets.checks());
-        checks.add(HealthSettings.of(application, election.renewInterval(), Optional.empty(), vertx)
+        checks.add(HealthSettings.of(application, election.renewInterval(), /* program= */ Optional.empty(), vertx)
                 .map(health -> EndpointChecks.application(health.probe(Probe.Kind.LIVENESS)))
                 .orElseGet(() -> SingleCheck.skipped("application", "No health URL is configured.")));
         application.socket().map(LocalChecks::socket).ifPresent(checks::add);

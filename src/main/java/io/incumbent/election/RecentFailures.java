@@ -5,9 +5,9 @@ import java.time.Duration;
 
 /**
  * The failures in a row of an instance's work, and the delays that follow from them. The caller decides when the count
- * is reset. For the rank of an instance, it includes the failures that the instance has inherited.
+ * is reset. When it determines an instance's rank, the count includes failures from before the process restarted.
  *
- * @param quickInARow how many of the latest failures were quick ones
+ * @param quickInARow how many of the latest failures occurred before {@link WorkFailure#STABLE_RUN_TIME}
  * @param sinceLatest the age of the latest failure, or zero if there is none
  */
 public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
@@ -59,8 +59,8 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
     }
 
     /**
-     * Returns whether the instance ranks below all instances for which this is false. If only the backoff counted, two
-     * preferred instances that fail rarely could pass leadership back and forth forever.
+     * Returns whether the instance ranks below all instances for which this is false. Repeated failures count even
+     * after the backoff, or two preferred instances that fail rarely could pass leadership back and forth forever.
      */
     public boolean ranksLast(Duration renewInterval) {
         return count > 1 || isBackingOff(renewInterval);

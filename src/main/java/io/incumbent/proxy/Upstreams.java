@@ -9,15 +9,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Opens the connections to the next hop. Each new connection to the application replaces an idle one, because some
- * servers limit their connections, or even serve only one at a time.
+ * Opens the connections to the next hop. Some servers limit their connections, or even serve only one at a time, so
+ * each new connection to the application causes the oldest idle one to be closed.
  */
 final class Upstreams {
 
-    /** A busy client uses its connection again within this time, and then keeps it. */
-    private static final int REPLACEMENT_DELAY_MILLIS = 10;
+    /** The delay before the oldest idle connection is closed. If its client reuses it meanwhile, it stays open. */
+    private static final int IDLE_CLOSE_DELAY_MILLIS = 10;
 
-    /** Each stays in TIME_WAIT for a minute, so together they use less than half of Linux's 28,000 local ports. */
+    /**
+     * Unlike a reset, an orderly close leaves a local port in TIME_WAIT for a minute. At this rate, such ports take up
+     * less than half of Linux's 28,000. Idle connections that are closed beyond this rate may be reset.
+     */
     static final int ORDERLY_CLOSES_PER_SECOND = 200;
 
     private final LinkedHashSet<Upstream> idle = new LinkedHashSet<>();
@@ -35,7 +38,7 @@ final class Upstreams {
             throws UnknownHostException {
         if (route instanceof Route.Local && !idle.isEmpty()) {
             var oldest = idle.removeFirst();
-            var _ = loop.schedule(() -> closeUnlessReused(oldest), REPLACEMENT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(() -> closeUnlessReused(oldest), IDLE_CLOSE_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
         return new Upstream(
                 route, loop, memory, idle, () -> allowOrderlyClose(System.nanoTime()), sizeBuffers, onChange);

@@ -56,7 +56,6 @@ public class ProgramService {
             Config config,
             @ConfigProperty(name = "incumbent.application.socket") Optional<String> socket,
             @ConfigProperty(name = "incumbent.history.retention") Duration retention) {
-
         if (program.isEmpty()) {
             this.loop = Optional.empty();
             return;

@@ -44,9 +44,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
     private static final int DEFAULT_LIMIT = 50;
     private static final int MAX_LIMIT = 1000;
 
-    /**
-     * The cap on {@code stale-after}, about 100 years. It keeps timestamp arithmetic in PostgreSQL from overflowing.
-     */
+    /** About 100 years. This cap keeps timestamp arithmetic in PostgreSQL from overflowing. */
     private static final Duration MAX_STALE_AFTER = Duration.ofDays(36_500);
 
     /** The Base64 cursor format of an earlier release, accepted so that clients can keep paging across an upgrade. */
@@ -144,9 +142,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
         return last.term() + gap.orElse("");
     }
 
-    /**
-     * Parses the {@code reason} parameter. Unknown reasons are accepted, because a newer release may have stored them.
-     */
+    /** Accepts unknown reasons, because a newer release may have stored them. */
     public Optional<String> reason() {
         var expected = "a value of the whyLost or cause field, such as expired";
         return parameter("reason", expected, value -> tryMatch(REASON, value)).map(Matcher::group);

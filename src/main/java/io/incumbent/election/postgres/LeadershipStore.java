@@ -41,7 +41,7 @@ public final class LeadershipStore implements TermStore {
 
     private static final Log LOG = Log.of(LeadershipStore.class);
 
-    /** The server must abort a claim before the client retries it, so this is a percentage of the call timeout. */
+    /** A claim's timeout on the server, in percent of the call timeout. It must end before the client retries. */
     private static final int CLAIM_TIMEOUT_PERCENT = 80;
 
     private final ElectionConnections connections;
@@ -95,7 +95,7 @@ public final class LeadershipStore implements TermStore {
 
     @Override
     public boolean prepareClaim() {
-        // These are two calls, so that the login does not occupy the pooled connection, which a bid may need.
+        // Return the pooled connection, which a bid may need, before opening the read-back connection.
         return connections.run(leadershipTable::warmUp)
                 && connections.call(() -> readBackConnection.openInAdvance(this::reachesPrimary));
     }
@@ -245,9 +245,9 @@ public final class LeadershipStore implements TermStore {
     }
 
     /**
-     * Saves the failures, the crashes and the progress of the work. A crash is certain only once the next leader has
-     * been elected and the crashed instance has been restarted. Each of these events changes an instance's eligibility
-     * version, so a heartbeat looks for crashes only if that version has changed.
+     * Saves the failures, the crashes and the progress of the work. A crash can be recorded only once the next leader
+     * has been elected and the crashed instance has been restarted. Both events change an instance's eligibility
+     * version, so the search for crashes is skipped while that version is unchanged.
      */
     private void saveFailures(Connection connection) throws SQLException {
         var eligibility = instanceTable.advertisement().eligibility();

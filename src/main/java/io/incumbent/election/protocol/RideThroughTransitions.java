@@ -12,15 +12,18 @@ import java.util.Optional;
 /**
  * The transitions of a leader that cannot renew its term, and continues with the consent of the other instances. They
  * are applied after {@link LeaderTransitions}, so a rejection that ends the leadership takes precedence.
+ *
+ * <p>After a failed term renewal, the leader alternates between two phases. In {@link AwaitingLease}, it waits for a
+ * lease renewal and then requests consent. In {@link AwaitingConsent}, it repeats the request until everyone has
+ * consented, and then trusts the term for as long as that lease renewal. A granted term renewal ends the cycle.
  */
 record RideThroughTransitions(ElectionDeadlines deadlines) {
 
-    /** Completes the regular step of a leader. */
     Step after(Step step, Event event, long now) {
         if (!deadlines.timing().ridesThroughDatabaseOutage() || !(step.role() instanceof Leader leader)) {
             return step;
         }
-        return step.followedBy(advance(apply(leader, event, now), now));
+        return step.followedBy(sendIfDue(apply(leader, event, now), now));
     }
 
     private Leader apply(Leader role, Event event, long now) {
@@ -47,7 +50,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         if (!(role.rideThrough().phase() instanceof AwaitingConsent awaiting)) {
             return role;
         }
-        boolean holdsLease = read.mailbox().request().isPresent();
+        boolean holdsLease = read.mailbox().request().isPresent(); // Redis drops the request when the lease ends.
         return holdsLease
                 ? onReplies(withDepartures(role, read.mailbox()), awaiting, read, now)
                 : onLeaseLost(role, now);
@@ -58,6 +61,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         var known = state.known()
                 .orElse(KnownInstances.NONE)
                 .afterPoll(members, sentAt, deadlines.timing().renewInterval(), now);
+        // Instances cannot send heartbeats during an outage, so their silence counts only while renewals succeed.
         boolean renewing =
                 role.renewals().term().isGranted() && !state.grantedTrust().hasPassed(now);
         return role.withRideThrough(state.withKnown(Optional.of(renewing ? known : known.interrupted())));
@@ -71,7 +75,10 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         return state.phase() instanceof Inactive ? renewed : renewed.withRenewAt(new Deadline(now));
     }
 
-    /** The first request uses the lease renewal that was sent together with the failed term renewal. */
+    /**
+     * Starts a ride-through unless one is in progress. Any lease renewal that outlasts the trust in the term can carry
+     * the first request, including the one that was sent together with the failed term renewal.
+     */
     private Leader onTermFailed(Leader role, long now) {
         var state = role.rideThrough();
         var phase = state.phase() instanceof Inactive
@@ -81,7 +88,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 state.withKnown(state.known().map(KnownInstances::interrupted)).withPhase(phase));
     }
 
-    /** Discards the request, because only the lease excludes the instances that the leader does not know. */
+    /** Discards the request. Consent is unsafe without the lease, which keeps unknown instances from taking over. */
     private Leader onLeaseLost(Leader role, long now) {
         return role.rideThrough().phase() instanceof AwaitingConsent awaiting
                 ? withPhase(role, new AwaitingLease(awaiting.firstNumber(), role.leaseTrust(), nextPoll(now)))
@@ -128,8 +135,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 instance, role.bid(), role.rideThrough().lastNumber()));
     }
 
-    /** Sends the next request if it is due. */
-    private Step advance(Leader role, long now) {
+    private Step sendIfDue(Leader role, long now) {
         var state = role.rideThrough();
         if (!canRideThrough(role, now)) {
             return Step.to(withPhase(role, new Inactive()));
@@ -155,7 +161,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 && outageLimit(role).isAfter(role.termTrust());
     }
 
-    /** While Redis is unresponsive, the regular retries renew the lease. */
+    /** Renews the lease for the next request, unless renewals are failing and are therefore already being retried. */
     private Step renewLease(Leader role, AwaitingLease awaiting, long now) {
         var retryAt = Deadline.after(deadlines.timing().consentInterval(), now);
         var next = withPhase(role, new AwaitingLease(awaiting.firstNumber(), awaiting.usedTrust(), retryAt));

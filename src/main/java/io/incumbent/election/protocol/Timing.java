@@ -153,9 +153,9 @@ public record Timing(
     }
 
     /**
-     * Returns whether a ride-through works without WAIT, when the leader must wait for the acknowledgments that Redis's
-     * replicas send periodically. That wait follows either a failed term renewal or the wait for the previous request,
-     * and must end before the work is told to stop.
+     * Returns whether a ride-through works without Redis's WAIT command. Each request for consent must then wait for
+     * the replicas' next periodic acknowledgment, which has to arrive before the work is told to stop. The first
+     * request is sent after a term renewal has timed out, and each later one after the previous request's wait.
      */
     public boolean allowsPeriodicAcknowledgments() {
         var wait = REPLICA_ACKNOWLEDGMENT_INTERVAL.plus(CONSENT_POLL_INTERVAL);
@@ -168,7 +168,7 @@ public record Timing(
         return trust.multipliedBy(3).dividedBy(4);
     }
 
-    /** Returns the interval between requests for consent. It leaves the standbys more time than a regular renewal. */
+    /** Returns the interval between requests for consent: half a renew interval, so standbys have longer to reply. */
     Duration consentInterval() {
         return consentInterval(renewInterval);
     }
@@ -178,8 +178,9 @@ public record Timing(
     }
 
     /**
-     * Returns how long a standby must be able to take over before it vetoes. After an outage, the leader may reconnect
-     * much later than a standby, so the veto comes as late as a failover within three TTLs allows.
+     * Returns how long a standby must have been able to take over before it vetoes a ride-through. After an outage, the
+     * leader may reconnect to PostgreSQL much later than a standby, so the delay is as long as possible. A failover
+     * must still end within three TTLs, including the time until the standby first tests PostgreSQL and the takeover.
      */
     public Duration vetoDelay(ConsentRequest request) {
         var interval = request.renewInterval();
@@ -226,9 +227,9 @@ public record Timing(
     }
 
     /**
-     * Returns how long a standby lets the previous leader resume after a store outage. The leader may have to wait for
-     * a call to time out, and then for up to two retries. The result leaves a renew interval of the TTL for noticing
-     * the recovery.
+     * Returns how long a standby delays its bid after a store has recovered, so that the previous leader can resume.
+     * That leader may have to wait for a call to time out, and then for up to two retries. The standby may need a renew
+     * interval to notice the recovery, so the result is at most the TTL minus one renew interval.
      *
      * @param outranked whether the standby must also wait for a standby of higher priority, which may notice the
      *     recovery later

@@ -50,7 +50,6 @@ public final class LockedFile implements RestartFile {
         var path = directory.resolve("instance");
         // Check the file itself if it exists, because it may be a link to another file system.
         var type = Files.getFileStore(Files.exists(path) ? path : directory).type();
-
         if (!LOCAL_FILE_SYSTEMS.contains(type)) {
             throw new IOException("file locks are not reliable on a file system of type " + type);
         }

@@ -24,7 +24,7 @@ final class RoutingMeters {
         this.writers = writers;
         Gauge.builder("incumbent.routing.current", this::gaugeValue).register(registry);
         this.registry = registry;
-        List.of(KubernetesFailure.values()).forEach(this::failureCounter);
+        List.of(KubernetesFailure.values()).forEach(this::failureCounter); // Registers each counter at zero.
     }
 
     void recordSuccess(RoutingWriter writer, Term term) {

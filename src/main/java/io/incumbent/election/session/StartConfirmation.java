@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Determines when a session has started its work. Sending {@link Response.Run} does not show that, because the client
- * may not have read it yet.
+ * may not have read it yet. The client's next request confirms the start, unless it is {@link Request.Idle}.
  */
 final class StartConfirmation {
 
@@ -16,15 +16,15 @@ final class StartConfirmation {
 
     private Optional<Deadline> confirmed = Optional.empty();
 
-    /** Observes a step, and returns the command that makes a new session confirm its start without delay. */
+    /** Observes an event and the state after it. Returns a command if the client should be prompted to confirm. */
     Optional<SessionCommand> onStep(SessionEvent event, SessionState state, long now) {
         if (state.work() != WorkState.RUNNING) {
             confirmed = Optional.empty();
         } else if (state.grant() instanceof Grant.Active active
                 && event instanceof SessionEvent.Received(long id, var request)
                 && id == active.session()) {
-            // If the work is running after IDLE, this step has sent RUN. Any other request confirms the start.
             if (request instanceof Request.Idle) {
+                // The work is now running, so this step has replied with RUN. WAKE prompts the next request.
                 confirmed = Optional.empty();
                 return Optional.of(new SessionCommand.Send(id, new Response.Wake()));
             }

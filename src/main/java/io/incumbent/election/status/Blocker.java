@@ -47,8 +47,8 @@ enum Blocker {
     }
 
     /**
-     * Returns what is preventing an election now. A pause is taken from the term row, because it does not block the
-     * successor of a released term.
+     * Returns what is preventing an election now. What this instance reports takes precedence, except for a pause. A
+     * pause does not block the successor of a released term, so only the term row shows whether it has any effect.
      */
     static Optional<Blocker> current(Optional<TermRow> term, Optional<LeadershipState> local) {
         var reported = local.flatMap(LeadershipState::waitingFor).flatMap(waitingFor -> fromCode(waitingFor.code()));

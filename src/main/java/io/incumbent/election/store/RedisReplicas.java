@@ -38,7 +38,7 @@ public final class RedisReplicas {
         mostSeen = Math.max(mostSeen, stored);
     }
 
-    /** Records whether acknowledgments need the WAIT command, although Redis rejects it. */
+    /** Records whether the WAIT command is needed to get acknowledgments, but does not work. */
     public synchronized void setLacksWait(boolean lacking) {
         lacksWait = lacking;
     }
@@ -47,7 +47,7 @@ public final class RedisReplicas {
         return configured.equals(OptionalInt.of(0));
     }
 
-    /** Returns whether the first attempt to count the replicas is still in progress. */
+    /** Returns whether the first attempt to count the replicas has neither succeeded nor ended with a failed WAIT. */
     public synchronized boolean isCounting() {
         return online.isEmpty() && !lacksWait;
     }
@@ -66,10 +66,11 @@ public final class RedisReplicas {
 
     /**
      * Returns the witness of a Redis primary: a value that stays the same only while that primary has seen every
-     * leader.
+     * leader. After a promotion of PostgreSQL, an unchanged witness proves that no term was lost.
      *
-     * <p>A primary that has been replaced keeps its server ID, so it has no witness while a replica is missing. The
-     * witness includes the number of responding replicas, because a new instance may not know yet how many to expect.
+     * <p>A missing replica may have been promoted, which does not change the old primary's server ID. There is
+     * therefore no witness while a replica is missing. A new instance may not know yet how many replicas to expect, so
+     * the witness also includes the number that respond.
      *
      * @param serverId changes whenever Redis restarts or fails over
      * @param epoch changes whenever Redis loses its copy of the term

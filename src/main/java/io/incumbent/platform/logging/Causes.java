@@ -41,7 +41,10 @@ public final class Causes {
         return anyMatch(error, SSLException.class::isInstance);
     }
 
-    /** Returns the name of the {@link FailureKind} constant that describes why a request received no response. */
+    /**
+     * Classifies why a request received no response. Each service has its own {@link FailureKind} enum with these
+     * constants, so the result is a name to pass to that enum's {@code valueOf}.
+     */
     public static String classifyNetworkError(Throwable error) {
         if (isTlsFailure(error)) {
             // An untrusted certificate or a hostname mismatch adds a security exception as the cause.

@@ -7,7 +7,7 @@ public final class NameService {
 
     private NameService() {}
 
-    /** Overrides {@code /etc/nsswitch.conf}. Without it, some versions of glibc prefer DNS to the hosts file. */
+    /** Overrides {@code /etc/nsswitch.conf}. If that file is missing, some glibc versions query DNS first. */
     public static void useHostsFileThenDns() {
         try (var arena = Arena.ofConfined()) {
             Libc.__NSS_CONFIGURE_LOOKUP.require(

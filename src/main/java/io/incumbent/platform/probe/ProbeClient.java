@@ -71,16 +71,15 @@ final class ProbeClient {
     }
 
     /**
-     * Runs an HTTP check. Before the connections are closed, short responses are read to their end, because many
-     * servers log an error if they cannot finish one. That takes place within the timeout, and never changes the
-     * result.
+     * Runs an HTTP check. Many servers log an error if they cannot finish a response, so short bodies are read to their
+     * end before the connections are closed. This reading stops at the check's timeout, and never changes the result.
      */
     Probe.Result checkHttp(Function<Requests, Future<Probe.Result>> check) throws InterruptedException {
         var requests = new Requests();
         try {
             return await(check.apply(requests), requests::allBodiesRead);
         } finally {
-            requests.finished.complete();
+            requests.checkEnded.complete();
         }
     }
 
@@ -95,7 +94,7 @@ final class ProbeClient {
     final class Requests {
 
         private final List<Future<Void>> bodies = new CopyOnWriteArrayList<>();
-        private final Promise<Void> finished = Promise.promise();
+        private final Promise<Void> checkEnded = Promise.promise();
 
         /** Sends a GET request, and returns the response as soon as its headers have arrived. */
         Future<HttpClientResponse> get(URI url, MultiMap headers) {
@@ -112,7 +111,7 @@ final class ProbeClient {
             return request.send().andThen(result -> {
                 var body = result.succeeded() ? discardBody(result.result()) : Future.<Void>succeededFuture();
                 bodies.add(body);
-                Future.any(body, finished.future())
+                Future.any(body, checkEnded.future())
                         .onComplete(_ -> request.connection().close());
             });
         }
@@ -136,7 +135,7 @@ final class ProbeClient {
         return done.future();
     }
 
-    /** Waits for the check and then for its cleanup. The check fails only if it has no result in time. */
+    /** Waits for the check and its cleanup until the timeout. An unfinished cleanup does not affect the result. */
     private Probe.Result await(Future<Probe.Result> check, Supplier<Future<?>> cleanup) throws InterruptedException {
         var result = check.otherwise(this::describeFailure);
         var done = new CountDownLatch(1);

@@ -107,6 +107,7 @@ final class ProbeParser {
 
     private static ServerAddress address(JsonNode handler) {
         var address = new ServerAddress(text(handler, "host", "localhost"), number(handler, "port", 1, MAX_PORT));
+        // A valid address survives a round trip through a URL.
         var parsed = HttpGetProbe.parseUrl("http://" + address).flatMap(ServerAddress::of);
         require(parsed.equals(Optional.of(address)), "host must be a host name or an IP address.");
         return address;

@@ -23,7 +23,7 @@ public record ProgramState(Phase phase, Goal goal) {
             return this == STOP || this == KILL;
         }
 
-        /** Returns the goal that applies after an event. */
+        /** Returns the goal after an event, which may request a new one. Only KILL replaces a permanent goal. */
         Goal after(ProgramEvent event) {
             return event instanceof ProgramEvent.Requested(var requested) && (!isPermanent() || requested == KILL)
                     ? requested
@@ -73,8 +73,8 @@ public record ProgramState(Phase phase, Goal goal) {
     /**
      * The program has failed, and Incumbent exits once the leader has handed over or has found no standby.
      *
-     * @param exitAt the earliest exit without a successor. The cause of the failure may be a store outage that the
-     *     election has yet to notice.
+     * @param exitAt the earliest time to exit if there is no successor. A store outage may have caused the failure, so
+     *     the election gets until then to notice it. In that case, the program is restarted in place instead.
      * @param restart the phase to continue with if the program has to be restarted in place after all
      */
     public record Failed(Term term, int exitCode, Deadline exitAt, Phase restart) implements Phase {}

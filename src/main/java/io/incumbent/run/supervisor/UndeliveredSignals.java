@@ -27,7 +27,7 @@ final class UndeliveredSignals {
     }
 
     /**
-     * Prints a warning if any of the processes is still running. For such a process, the only possible error is EPERM.
+     * Warns if any of the processes is still running, because then only missing permission can explain the failure.
      *
      * @param failed the processes to which the signal could not be sent
      */
@@ -50,8 +50,8 @@ final class UndeliveredSignals {
     private static boolean isRunning(ProcessHandle process) {
         try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {
             var stat = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
-            int state = stat.lastIndexOf(") "); // The state follows the parenthesized command name.
-            return !stat.startsWith(") Z", state) && !stat.startsWith(") X", state) && process.isAlive();
+            int nameEnd = stat.lastIndexOf(") "); // The state follows the command name. Z is zombie, and X is dead.
+            return !stat.startsWith(") Z", nameEnd) && !stat.startsWith(") X", nameEnd) && process.isAlive();
         } catch (IOException _) {
             return false;
         }

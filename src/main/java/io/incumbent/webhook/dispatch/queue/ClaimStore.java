@@ -31,8 +31,8 @@ public interface ClaimStore {
     ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException;
 
     /**
-     * Claims up to {@code max} due signals for a pull worker, split as in {@link ClaimRequest#of(int)}. If all due
-     * signals are waiting for memory, this method waits for a limited time.
+     * Claims up to {@code max} due signals for a pull worker, split evenly between retries and fresh signals. If all
+     * due signals are waiting for memory, this method waits for a limited time.
      */
     ClaimResult claim(String owner, int max, SourceSelection sources, Duration claimDuration) throws SQLException;
 
@@ -56,11 +56,7 @@ public interface ClaimStore {
      */
     Settlement settle(Map<ClaimHandle, Outcome> outcomes) throws SQLException;
 
-    /**
-     * Extends a claim to {@code claimDuration} from now.
-     *
-     * @return whether the claim is still held
-     */
+    /** Extends a claim to {@code claimDuration} from now, and returns whether the claim is still held. */
     boolean extend(ClaimHandle claim, Duration claimDuration) throws SQLException;
 
     /**

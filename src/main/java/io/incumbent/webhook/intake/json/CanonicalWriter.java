@@ -28,24 +28,26 @@ final class CanonicalWriter {
             case JsonValue.JsonBoolean bool -> out.append(bool.value());
             case JsonValue.JsonNull _ -> out.append("null");
             case JsonValue.JsonArray array -> {
-                char separator = '[';
+                out.append('[');
+                var separator = "";
                 for (var item : array.values()) {
                     out.append(separator);
                     append(item);
-                    separator = ',';
+                    separator = ",";
                 }
-                out.append(array.values().isEmpty() ? "[]" : "]");
+                out.append(']');
             }
             case JsonValue.JsonObject object -> {
-                char separator = '{';
+                out.append('{');
+                var separator = "";
                 for (var field : object.fields()) {
                     out.append(separator);
                     quote(field.name());
                     out.append(':');
                     append(field.value());
-                    separator = ',';
+                    separator = ",";
                 }
-                out.append(object.fields().isEmpty() ? "{}" : "}");
+                out.append('}');
             }
         }
     }
@@ -59,7 +61,7 @@ final class CanonicalWriter {
                 out.append(value, copiedUpTo, i).append('\\').append(escape(c));
                 copiedUpTo = i + 1;
                 flushIfFull();
-            } else if (i - copiedUpTo >= CHUNK_LENGTH && !Character.isLowSurrogate(c)) {
+            } else if (i - copiedUpTo >= CHUNK_LENGTH && !Character.isLowSurrogate(c)) { // Never split a pair.
                 out.append(value, copiedUpTo, i);
                 copiedUpTo = i;
                 flushIfFull();

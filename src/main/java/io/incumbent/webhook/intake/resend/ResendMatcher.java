@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups identical requests into events. An event is a first request followed by its resends: each unconfirmed response
- * accounts for one more request, until the provider gives up. The result depends only on the times of arrival and the
- * responses, so the order in which the requests were stored does not matter.
+ * Groups identical requests into events. An event is a first request followed by its resends. After each request that
+ * was not confirmed, the provider is expected to resend it, up to a limit. The result depends only on the times of
+ * arrival and the responses, so the order in which the requests were stored does not matter.
  *
  * <p>If the resends of several events interleave, assigning each request to the first event that fits can leave a later
  * resend without an event, which would duplicate it. This class therefore searches for the grouping with the fewest
@@ -22,7 +22,7 @@ final class ResendMatcher {
     /** The most groupings that the beam search keeps after each request. */
     private static final int MAX_BEAM_WIDTH = 256;
 
-    /** Narrows the beam if there are many requests, because the search runs within a transaction. */
+    /** Limits the beam width times the squared number of requests, because the search runs within a transaction. */
     private static final int SEARCH_BUDGET = 200_000;
 
     /** The most events that are tried for one request, starting with the one that has waited longest. */
@@ -133,6 +133,7 @@ final class ResendMatcher {
             var assignments = new Assignment(event.number(), grouping.assignments());
             extended.add(new Grouping(grouping.events(), grouping.deviation() + error * error, remaining, assignments));
         }
+        // Finally, treat the request as a new event, whose number is the count of the events so far.
         if (!request.confirmed()) {
             open.add(new OpenEvent(grouping.events(), now, now, 0));
         }
