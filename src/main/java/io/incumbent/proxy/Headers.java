@@ -13,19 +13,19 @@ final class Headers {
 
     static final AsciiString TERM = AsciiString.cached("Incumbent-Term");
 
-    /** Names the instance that has passed a request to its target, so that it recognizes a loop. */
+    /** Names the instance that passed a request to its application. If the request returns there, it is in a loop. */
     static final AsciiString PROXY = AsciiString.cached("Incumbent-Proxy");
 
     /**
-     * Marks a request from another proxy. Its value is {@link Route.Remote#nonce}, optionally preceded by flags, which
-     * a proxy ignores unless it knows them.
+     * Marks a request from another proxy. Its value is {@link Route.Remote#nonce}, optionally preceded by flags such as
+     * {@code expect;}. A proxy ignores flags that it does not know.
      */
     static final AsciiString FORWARDED = AsciiString.cached("Incumbent-Forwarded");
 
     /** Marks an HTTP 100 response that comes from the leader's proxy, and is not meant for the client. */
     static final AsciiString ACCEPTED = AsciiString.cached("Incumbent-Accepted");
 
-    /** Marks {@link Rejection#RETURNED}. */
+    /** Tells a {@link Rejection#RETURNED} response apart from an application's own HTTP 421. */
     static final AsciiString RETURNED = AsciiString.cached("Incumbent-Returned");
 
     private static final List<AsciiString> HOP_BY_HOP = Stream.of(
@@ -33,7 +33,7 @@ final class Headers {
             .map(AsciiString::cached)
             .toList();
 
-    /** Removing one of these would change where a message ends, or make it invalid. */
+    /** Kept even if {@code Connection} lists them. Without them, a message would end elsewhere or be invalid. */
     private static final Set<String> ESSENTIAL = Set.of("content-length", "transfer-encoding", "host");
 
     private Headers() {}

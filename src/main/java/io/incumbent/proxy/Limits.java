@@ -16,7 +16,7 @@ record Limits(int requests, long memoryBytes, OptionalLong containerBytes) {
     private static final int HEAP_BYTES_PER_REQUEST = 64 * 1024;
     private static final int MAX_REQUESTS = 16_384;
 
-    /** A request takes two descriptors. The rest covers idle connections and the other parts of the instance. */
+    /** A request takes two descriptors. The other two allow for idle connections and the rest of the instance. */
     private static final int FILES_PER_REQUEST = 4;
 
     static Limits ofThisProcess() {

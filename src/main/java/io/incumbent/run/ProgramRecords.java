@@ -11,7 +11,7 @@ import java.util.Optional;
  * Where the runs of the program are reported.
  *
  * @param runLog the runs of a job, or empty if the program is a daemon
- * @param outageLimit how long a leader may continue while nothing can be recorded
+ * @param outageLimit how long a leader may ride through a PostgreSQL outage, during which nothing can be recorded
  */
 record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, Duration outageLimit) {
 
@@ -24,7 +24,7 @@ record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, Duration outage
         runLog.ifPresent(runs -> runs.monitoring().recordRestart(exitCode));
     }
 
-    /** A run has already stored its result, so only what prevented a run is left to record. */
+    /** Records why a job did not run. If it did run, its result has already been stored. */
     void recordEnding(JobEnding ending) {
         if (ending instanceof JobEnding.NoLeader || ending instanceof JobEnding.Unconfirmed) {
             runLog.ifPresent(runs -> runs.monitoring().recordMiss());

@@ -8,7 +8,7 @@ public final class ProblemException extends RuntimeException {
     private final transient Problem problem;
 
     public ProblemException(Problem problem) {
-        super(problem.detail(), null, false, false);
+        super(problem.detail(), /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
         this.problem = problem;
     }
 

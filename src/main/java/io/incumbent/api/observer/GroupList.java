@@ -65,7 +65,7 @@ public record GroupList(Instant asOf, List<Entry> groups) {
                 runner, EachGroup.named(groups.stream().map(Evidence::group).toList()));
         var entries = groups.stream()
                 .map(evidence -> evaluate(evidence, deliveries.apply(evidence.group())))
-                .sorted(Comparator.comparing(entry -> entry.problems().isEmpty()))
+                .sorted(Comparator.comparing(entry -> entry.problems().isEmpty())) // Stable, so names stay sorted.
                 .toList();
         return new GroupList(asOf, entries);
     }

@@ -13,9 +13,7 @@ public final class DnsCache {
 
     private static final String NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
 
-    /**
-     * The default in the JDK's {@code java.security} file. Any other value was set by the operator and is preserved.
-     */
+    /** The default in the JDK's {@code java.security} file. Any other value is the operator's, and is preserved. */
     private static final String JDK_DEFAULT_NEGATIVE_TTL = "10";
 
     private DnsCache() {}
@@ -23,8 +21,9 @@ public final class DnsCache {
     /**
      * Applies the defaults. This must run before the first DNS lookup.
      *
-     * <p>Values that the operator has set are preserved, because the JVM reads these system properties only if the
-     * corresponding security property is not set. The security property must be set last. Changing it initializes
+     * <p>Each setting exists as a security property and as a system property, which the JVM reads only if the security
+     * property is not set. Setting the system properties therefore preserves the operator's values. Only the negative
+     * TTL has a default security property, which has to be replaced. That must happen last, because it initializes
      * logging, which resolves the local hostname and thereby makes the JVM read all of these properties.
      */
     public static void configure() {

@@ -147,17 +147,18 @@ public record InspectCommands(Invocation invocation) {
     }
 
     private int printList(ElectionSource source, boolean paused) {
-        if (paused && invocation.command() == Command.INSTANCES) {
-            invocation.warn("automatic failover is paused. If the leader crashes, no standby will take over.");
-        }
-        invocation.printGroupOfList(source.group());
         if (invocation.command() == Command.INSTANCES) {
+            if (paused) {
+                invocation.warn("automatic failover is paused. If the leader crashes, no standby will take over.");
+            }
+            invocation.printGroupOfList(source.group());
             var instances = source.instances(invocation
                     .option(Options.STALE_AFTER, Duration.class)
                     .map(age -> Map.of("stale-after", age.toMillis() + "ms"))
                     .orElse(Map.of()));
             invocation.print(instances, InstanceFormatter.instances(instances));
         } else {
+            invocation.printGroupOfList(source.group());
             var parameters = Page.parameters(invocation, HISTORY_OPTIONS);
             parameters.computeIfPresent("instance", (_, name) -> historyInstance(source, name));
             var page = source.history(parameters);
@@ -166,7 +167,10 @@ public record InspectCommands(Invocation invocation) {
         return ExitCode.SUCCESS;
     }
 
-    /** The history outlives the list of instances, and needs fewer permissions, so an unknown ID is not an error. */
+    /**
+     * Resolves a name to an instance ID if the list of instances, which needs more permissions, can be read. An unknown
+     * name is an error, but an unknown ID is passed on, because the history outlives that list.
+     */
     private static String historyInstance(ElectionSource source, String name) {
         boolean looksLikeId = name.matches(".*-[0-9a-f]{8}"); // Such as web-1-319bf855.
         return InstanceNames.tryRead(source)

@@ -75,7 +75,7 @@ public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
         }
     }
 
-    /** Returns whether {@link #send} failed because there was no response in time. */
+    /** Returns whether {@link #send} failed because the overall timeout or a socket timeout expired. */
     public static boolean isTimeout(IOException failure) {
         var cause = failure.getCause();
         return cause instanceof TimeoutException

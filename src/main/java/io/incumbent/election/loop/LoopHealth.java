@@ -6,10 +6,7 @@ import java.util.Optional;
 /** Reports the health of the {@link ElectionLoop}, and of the database as observed by the election. */
 public interface LoopHealth {
 
-    /**
-     * Returns the time since the loop last completed an iteration. This is well below two seconds unless the loop is
-     * stuck.
-     */
+    /** Returns the time since the last completed iteration. It is well below two seconds unless the loop is stuck. */
     Duration sinceLastIteration();
 
     /** Returns whether this instance has registered its ID, which is required before it can bid. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the new connection that is used to verify a claim. The connection is opened before the claim, or shortly before
  * the bid if this instance is about to take over, and is used only once. A connection that has become unusable is
- * closed before its replacement is opened, because the role may have no connection to spare.
+ * closed before its replacement is opened, because the database role may be at its connection limit.
  */
 final class ReadBackConnection {
 
@@ -51,7 +51,8 @@ final class ReadBackConnection {
     }
 
     /**
-     * Opens the connection for the next bid in advance, or keeps the one that is open if it will last until that bid.
+     * Opens the connection for the next bid in advance. A connection that is already open is kept if less than half of
+     * its lifetime has passed, so that it will last until that bid.
      *
      * @param check tests the connection with the read-back query, which also makes its next execution faster
      * @return the result of the check
@@ -103,7 +104,7 @@ final class ReadBackConnection {
         try {
             if (isVacant()) {
                 var opened = connect();
-                startInBackground(warmUp, opened.connection());
+                startWarmUp(warmUp, opened.connection());
                 if (!storeIfVacant(opened)) {
                     closeQuietly(opened);
                 }
@@ -129,7 +130,7 @@ final class ReadBackConnection {
             if (opened == null) {
                 closeQuietly(remove(candidate -> candidate.belongsToBidBefore(bid)));
                 opened = connect();
-                startInBackground(warmUp, opened.connection());
+                startWarmUp(warmUp, opened.connection());
             }
             var leftOver = storeForBid(opened, bid);
             closeQuietly(leftOver);
@@ -138,11 +139,11 @@ final class ReadBackConnection {
         }
     }
 
-    /** The driver runs the statements of a connection one at a time, so an early read-back waits for this one. */
-    private static void startInBackground(ConnectionPool.Work<?> work, Connection connection) {
+    /** The driver runs a connection's statements one at a time, so a read-back waits for a running warm-up. */
+    private static void startWarmUp(ConnectionPool.Work<?> warmUp, Connection connection) {
         Thread.startVirtualThread(() -> {
             try {
-                var _ = work.run(connection);
+                var _ = warmUp.run(connection);
             } catch (SQLException _) {
                 // The connection has been closed, or the read-back will report the error.
             }
@@ -155,7 +156,7 @@ final class ReadBackConnection {
         return opened != null ? opened.connection() : freshConnections.open();
     }
 
-    /** Closes the bid's connection, even if it is still being opened. */
+    /** Closes the bid's connection. If it is still being opened, {@link #open} closes it after the login. */
     void close(Bid bid) {
         synchronized (this) {
             highestClosedBid = Math.max(highestClosedBid, bid.number());

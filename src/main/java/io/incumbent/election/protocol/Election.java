@@ -40,7 +40,8 @@ public final class Election {
     /** Returns the initial role, a standby that bids immediately. */
     public Role start(String instance, long now) {
         var immediately = new Deadline(now);
-        return new Standby(new Bid(instance, 0), immediately, immediately, Optional.empty(), 0);
+        return new Standby(
+                new Bid(instance, 0), immediately, immediately, Optional.empty(), /* failedVerifications= */ 0);
     }
 
     /**
@@ -79,8 +80,9 @@ public final class Election {
                         shouldBid ? new AcquireLease(bid, Optional.empty(), timeout) : new ProbeLease(bid, timeout));
             }
             case Event.ReleaseNotified(var isSuccessor, var released) -> {
-                // The other standbys may be waiting for this one, because it is the successor or has the best rank.
-                // Skipping the rate limit cannot flood the store, because each leader releases its lease only once.
+                // If this standby is the successor, or its known leader has released the lease, it bids immediately and
+                // skips the rate limit (notBefore). The others may be waiting for it, as the successor or because it
+                // has the best rank. This cannot flood the store, because each leader releases its lease only once.
                 boolean leaderReleased = released.isPresent()
                         && released.equals(role.leader().map(it -> it.record().bid()));
                 var bidAt = isSuccessor || leaderReleased
@@ -90,8 +92,8 @@ public final class Election {
                         role.bidAt().earlier(bidAt), role.notBefore().earlier(bidAt));
                 yield Step.to(sooner.withoutKnownLeader());
             }
-            // The standby had promised a leader not to bid, so it sent a probe when its last bid was due. That probe
-            // observed the rate limit, so the bid can follow immediately.
+            // While a standby has promised a leader not to bid, it probes the lease whenever a bid is due. Its last
+            // probe has already waited for the rate limit, so the bid can follow immediately.
             case Event.PromiseEnded() -> Step.to(role.withSchedule(new Deadline(now), new Deadline(now)));
             case Event.ClockJumped() -> Step.to(role.withoutKnownLeader());
             case Event.StopRequested _ -> Step.to(new Stopped(role.bid()));

@@ -44,10 +44,7 @@ final class RoutingLoop {
     /** The time limit for the entire handover of the routing, including the API requests. */
     private static final Duration STOP_TIMEOUT = HANDOVER_TIMEOUT.plusSeconds(2);
 
-    /**
-     * The number of consecutive failures after which a write conflict is logged. An occasional conflict with another
-     * writer is normal.
-     */
+    /** An occasional write conflict is normal, so one is logged only after this many consecutive failures. */
     private static final int CONFLICT_LOG_THRESHOLD = 5;
 
     /** How often a standby checks its access to the Kubernetes API. */
@@ -159,7 +156,7 @@ final class RoutingLoop {
 
     /**
      * Updates the routing on the leader, or checks write access on a standby. Returns the delay before the next
-     * iteration. A change of leadership ends that delay early, even if the server requested it.
+     * iteration. A change of leadership ends that delay early, even if the API server asked for a backoff.
      */
     private Duration reconcile(Optional<Term> term) throws InterruptedException {
         try {

@@ -13,18 +13,18 @@ import java.util.Optional;
  */
 public interface ConsentStore {
 
-    /** The mailbox after a request, and how far the grant that the request is attached to has been replicated. */
+    /** The mailbox after a request, and how many replicas have acknowledged the current grant of the lease. */
     record Receipt(ConsentMailbox mailbox, Acknowledgment acknowledgment) {}
 
     /** Returns what is known about the replicas. This does not call the store. */
     RedisReplicas replicas();
 
     /**
-     * Attaches a request to the current grant of the lease and notifies the group, if its bid holds the lease. Then
-     * waits for the replicas, for a part of the timeout at most.
+     * If the request's bid holds the lease, attaches the request to the current grant and notifies the group. Then
+     * waits for the replicas to acknowledge that grant, for at most a part of the timeout.
      */
     Receipt request(ConsentRequest request, Duration timeout);
 
-    /** Reads the mailbox, after storing the given reply. Nothing replaces a {@link ConsentReply.Departure}. */
+    /** Stores the reply unless the instance's last one was a {@link ConsentReply.Departure}, and reads the mailbox. */
     ConsentMailbox read(Optional<ConsentReply> reply, Duration timeout);
 }

@@ -32,10 +32,12 @@ public final class FailureBackoff {
 
     private final Ticker ticker;
     private final List<Entry> unsaved = new ArrayList<>();
-    private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> polled = new CompletableFuture<>();
 
     private RecentFailures saved = RecentFailures.NONE;
     private long polledAt;
+
+    /** When this instance handed over because it was unhealthy, or empty if it has not since its latest failure. */
     private OptionalLong unhealthyHandoverAt = OptionalLong.empty();
 
     public FailureBackoff(Ticker ticker) {
@@ -61,7 +63,7 @@ public final class FailureBackoff {
             polledAt = sentAt;
             unsaved.removeIf(entry -> entry.run().number() <= poll.lastSavedFailure());
         }
-        loaded.complete(true);
+        polled.complete(true);
     }
 
     /** Returns the failures that the next instance heartbeat has to save, oldest first. */
@@ -83,12 +85,12 @@ public final class FailureBackoff {
     }
 
     CompletionStage<RecentFailures> failuresOnceLoaded() {
-        return loaded.thenApply(_ -> failures());
+        return polled.thenApply(_ -> failures());
     }
 
     /**
-     * Returns whether the backoff rules out every handover to this instance, which it does after failed health checks.
-     * After other failures, it only delays failbacks.
+     * Returns whether no handover to this instance is allowed. That is the case during the backoff that follows
+     * {@link #onUnhealthyHandover}. The backoff after any other failure only delays failbacks.
      */
     public synchronized boolean preventsHandover(Duration renewInterval) {
         return unhealthyHandoverAt.isPresent()

@@ -142,7 +142,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
     }
 
     private static Transition onNoSuccessor(Failed failed, boolean canElect, long now) {
-        if (!canElect) {
+        if (!canElect) { // If this instance exited, the group could not elect another leader.
             return to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
         }
         return failed.exitAt().hasPassed(now) ? exit(failed, /* termEnded= */ false) : to(failed);
@@ -181,7 +181,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         return to(new Starting(term, failures), new ProgramCommand.BlockRelease());
     }
 
-    /** Returns to the idle phase and applies the snapshot there, because it may already show a new term. */
+    /** Returns to the idle phase and handles the event again there, because it may already show a new term. */
     private Transition cancelStart(Goal goal, Observed observed, long now) {
         return onObserved(new Idle(), goal, observed, now);
     }
@@ -197,11 +197,12 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
     private Transition keepRunningOrTerminate(Running running, Goal goal, Trust trust, long now) {
         var extend = new ProgramCommand.ExtendDeadline(trust.until());
         var timeUntilSigterm = policy.timeUntilSigterm(trust);
-        if (goal == Goal.RUN && timeUntilSigterm.isPositive()) {
+        boolean renewalsFailing = !timeUntilSigterm.isPositive();
+        if (goal == Goal.RUN && !renewalsFailing) {
             var terminateAt = Deadline.after(timeUntilSigterm, now);
             return to(new Running(running.term(), running.failures(), running.stableAt(), terminateAt), extend);
         }
-        return to(terminating(running, now), extend, new ProgramCommand.Terminate(!timeUntilSigterm.isPositive()));
+        return to(terminating(running, now), extend, new ProgramCommand.Terminate(renewalsFailing));
     }
 
     private Terminating terminating(Running running, long now) {
@@ -221,18 +222,19 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
                 new ProgramCommand.Kill());
     }
 
+    /** Any report precedes {@code UnblockRelease}, because the term may be released as soon as it is unblocked. */
     private Transition onExited(Active phase, Exited exited, long now) {
-        var next = phase instanceof Running running && !exited.deadlineExpired()
-                ? onExitedOnItsOwn(running, exited.exitCode(), now)
-                : to(new Idle());
-        // The commands are prepended, so they run in this order: the report, UnblockRelease, and those of next. The
-        // report comes first, because the term may be released as soon as it is unblocked.
-        var unblocked = next.precededBy(new ProgramCommand.UnblockRelease());
+        var unblocked = to(new Idle(), new ProgramCommand.UnblockRelease());
         return switch (phase) {
             case Running running
-            when !exited.deadlineExpired() && !isExpected(exited.exitCode()) ->
-                unblocked.precededBy(
-                        new ProgramCommand.ReportFailure(failure(running.term(), exited.exitCode()), policy.restart()));
+            when !exited.deadlineExpired() -> {
+                int exitCode = exited.exitCode();
+                var next = onExitedOnItsOwn(running, exitCode, now).precededBy(new ProgramCommand.UnblockRelease());
+                yield isExpected(exitCode)
+                        ? next
+                        : next.precededBy(
+                                new ProgramCommand.ReportFailure(failure(running.term(), exitCode), policy.restart()));
+            }
             // The supervisor enforces the stop timeout shortly before killAt, so an exit that late was forced.
             case Terminating(var term, var killAt)
             when killAt.remaining(now).compareTo(ProgramPolicy.SUPERVISOR_ALLOWANCE) <= 0 ->
@@ -255,10 +257,10 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         if (!policy.restart()) {
             return to(new Finished(), new ProgramCommand.StepDownAndExit(running.term(), exitCode));
         }
-        // Every exit counts as a quick failure here, so that no restart is immediate.
-        boolean resetsCount = running.stableAt().hasPassed(now) || isExpected(exitCode);
-        var earlier = resetsCount ? RecentFailures.NONE : running.failures();
-        var failures = earlier.plus(Duration.ZERO, /* quick= */ true);
+        boolean resetsBackoff = running.stableAt().hasPassed(now) || isExpected(exitCode);
+        var earlier = resetsBackoff ? RecentFailures.NONE : running.failures();
+        // Only a quick failure delays a restart. Every exit is counted as one, so that no restart is immediate.
+        var failures = earlier.plus(/* age= */ Duration.ZERO, /* quick= */ true);
         var delay = failures.restartDelay();
         var restart = new BackingOff(running.term(), failures, Deadline.after(delay, now));
         boolean isFailure = exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;

@@ -36,7 +36,10 @@ public final class StandardInput {
         return atStartup;
     }
 
-    /** Before {@code main} runs, the JVM opens its modules, and a native binary opens its own executable. */
+    /**
+     * Returns whether descriptor 0 comes from the parent process. If the parent had closed it, it now refers to the
+     * first file that was opened before {@code main}: the JVM's modules, or the native binary's own executable.
+     */
     private static boolean isInherited() {
         try {
             var file = Files.readSymbolicLink(Path.of("/proc/self/fd/0"));

@@ -46,7 +46,7 @@ final class ClaimsInProgress {
     private final Ticker ticker;
     private final Executor threads;
     private final Duration claimDuration;
-    private final Duration minRemainingTime;
+    private final Duration extendThreshold;
     private final ClaimSchedule schedule;
     private final OutcomeReporter reporter;
     private final OrderedCompletions orderedCompletions;
@@ -58,7 +58,7 @@ final class ClaimsInProgress {
     private Deadline nextExtensionCheck;
     private volatile boolean isPaused;
 
-    /** A delivery that the handler has not finished yet. */
+    /** A delivery that the handler has not finished yet. Its task lives longer, until the outcome is recorded. */
     private record ActiveDelivery(DeliveryTask task, CompletionStage<Outcome> outcome) {}
 
     /** @param onScheduleChanged called when outcomes have been recorded, or are waiting for a claim to record them */
@@ -79,7 +79,7 @@ final class ClaimsInProgress {
         this.ticker = ticker;
         this.threads = threads;
         this.claimDuration = claimDuration;
-        this.minRemainingTime = claimDuration.multipliedBy(2).dividedBy(3);
+        this.extendThreshold = claimDuration.multipliedBy(2).dividedBy(3);
         this.schedule = schedule;
         this.reporter = new OutcomeReporter(
                 claims,
@@ -112,7 +112,7 @@ final class ClaimsInProgress {
     }
 
     private boolean isExpiring(DeliveryTask task, long now) {
-        return task.deadline().remaining(now).compareTo(minRemainingTime) < 0;
+        return task.deadline().remaining(now).compareTo(extendThreshold) < 0;
     }
 
     /** Passes a claimed signal to the handler, or requeues it if the dispatcher is paused. Does not block. */
@@ -162,6 +162,7 @@ final class ClaimsInProgress {
         }
         if (outcome instanceof Outcome.Completed completed
                 && task.signal().orderingKey().isPresent()) {
+            // The next claim statement records this completion, so make that claim due now.
             orderedCompletions.add(task, completed);
             schedule.wake();
             onScheduleChanged.run();

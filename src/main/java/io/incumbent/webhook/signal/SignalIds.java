@@ -26,10 +26,7 @@ public class SignalIds {
     private final Clock clock;
     private final RandomGenerator random;
 
-    /**
-     * The timestamp (epoch milliseconds) and counter of the last ID. {@link #highBits} inserts the version between
-     * them.
-     */
+    /** The last ID's timestamp (epoch milliseconds) and counter. {@link #highBits} puts the version between them. */
     private long lastSequence;
 
     public SignalIds() {
@@ -37,7 +34,6 @@ public class SignalIds {
         this(Clock.systemUTC(), new SplittableRandom(new SecureRandom().nextLong()));
     }
 
-    /** Creates a generator that takes the last 62 bits of each ID from {@code random}. */
     public SignalIds(Clock clock, RandomGenerator random) {
         this.clock = clock;
         this.random = random;

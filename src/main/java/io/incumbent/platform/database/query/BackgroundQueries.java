@@ -8,9 +8,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * Runs short, frequent queries without costing an idle instance an additional connection. While the traffic pool is
- * unused, the queries run on the listener's connection if that is open, so the pool can close its own. They never use
- * the election's connections, where they could delay a renewal.
+ * Runs short, frequent queries without costing an idle instance an additional connection. While nothing else uses the
+ * traffic pool, they run on the {@link ChannelListener}'s connection if it is open, so that the pool can close its idle
+ * connections. They never use the election's connections, where they could delay a renewal.
  */
 @Singleton
 public final class BackgroundQueries {

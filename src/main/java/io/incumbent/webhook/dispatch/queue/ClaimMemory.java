@@ -15,8 +15,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A reservation never takes all of the free memory, so large bodies leave room for smaller ones. In addition to the
  * budget, an <em>overflow slot</em> holds one body of any size. A body that does not fit in the budget waits only for
- * that slot, so a steady stream of smaller bodies cannot starve it. Each target has a slot, but no further slot is
- * filled while the slots of all targets together hold more than the undivided budget.
+ * that slot, so a steady stream of smaller bodies cannot starve it.
+ *
+ * <p>With several delivery targets, each has a {@link #partition} of the budget and its own overflow slot. No further
+ * slot is filled while the slots of all targets together hold more than the undivided budget.
  */
 @Singleton
 class ClaimMemory {
@@ -175,12 +177,12 @@ class ClaimMemory {
             return true;
         }
 
-        /** Returns the budgets that were refused, and can now try again. */
+        /** Returns the budgets that {@link #tryReserve} has rejected, which can now try again. */
         synchronized List<ClaimMemory> release(int bytes) {
             usedBytes -= bytes;
-            var refused = List.copyOf(waiting);
+            var rejected = List.copyOf(waiting);
             waiting.clear();
-            return refused;
+            return rejected;
         }
     }
 }

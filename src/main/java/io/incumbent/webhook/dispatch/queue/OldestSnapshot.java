@@ -29,7 +29,8 @@ class OldestSnapshot {
             SqlStatement.load("webhook/maintenance.sql", "select_oldest_holder");
 
     /**
-     * The result of a check.
+     * The result of a check. A snapshot has stayed open since an earlier check if it holds back a transaction ID that
+     * is older than the {@code nextXid} of that check. The query reports this as {@code outlasted}.
      *
      * @param nextXid the next transaction ID when the oldest snapshot was first observed
      * @param since when the oldest snapshot was first observed

@@ -54,8 +54,8 @@ final class CanonicalNumber {
         if (shift >= 0 && digits.length() + shift <= MAX_PLAIN_DIGITS) {
             return digits + "0".repeat(shift);
         }
-        if (shift < 0 && digits.length() <= MAX_PLAIN_DIGITS && -shift <= MAX_PLAIN_DIGITS) {
-            int decimals = -shift;
+        int decimals = -shift;
+        if (decimals > 0 && Math.max(digits.length(), decimals) <= MAX_PLAIN_DIGITS) {
             var padded = "0".repeat(Math.max(0, decimals + 1 - digits.length())) + digits;
             int point = padded.length() - decimals;
             return padded.substring(0, point) + "." + padded.substring(point);

@@ -44,7 +44,7 @@ final class PackedValues {
 
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    /** A handle consists of a kind, a position and a length. PostgreSQL cannot store a body that needs more bits. */
+    /** A handle is a kind, then a position and a length of this width. No body that PostgreSQL stores needs more. */
     private static final int BITS = 30;
 
     private static final int MASK = (1 << BITS) - 1;
@@ -107,7 +107,7 @@ final class PackedValues {
             case STRING -> new JsonValue.JsonString(stringOrView(handle));
             case NUMBER ->
                 new JsonValue.JsonNumber(
-                        length(handle) > StrictJsonReader.MAX_NUMBER_LENGTH
+                        length(handle) > StrictJsonReader.MAX_NUMBER_LENGTH // Too slow to convert.
                                 ? string(handle)
                                 : CanonicalNumber.canonical(string(handle)));
             case TRUE -> new JsonValue.JsonBoolean(true);

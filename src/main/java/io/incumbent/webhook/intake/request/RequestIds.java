@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Finds the ID that a load balancer has generated for a request, which identifies the copies that it sends. */
+/** Finds the ID that a load balancer gave a request. If it sends the request twice, both copies have that ID. */
 public final class RequestIds {
 
     private static final Log LOG = Log.of(RequestIds.class);

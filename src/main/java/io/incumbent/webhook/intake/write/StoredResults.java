@@ -44,7 +44,7 @@ class StoredResults {
                 LOG.info(LogMessage.of("treating an identical webhook as a resend")
                         .with("source", signal.source())
                         .with("signal", id));
-                // A match by body would be reported as a possibly lost event.
+                // Report a key match although the body matched, because BODY would be counted as a possibly lost event.
                 yield new IntakeResult.Duplicate(id, MatchedBy.KEY);
             }
             case Stored.SameBody(var id) -> new IntakeResult.Duplicate(id, matchedBy(signal.key()));
