@@ -30,7 +30,8 @@ final class ProxyMetrics {
                 .description("Requests in the proxy that are waiting for an active application")
                 .tag("group", group)
                 .register(registry);
-        // A returned request is retried by its sender, and the client of a half-closed one has probably left.
+        // Two rejections are neither counted nor logged. A RETURNED request is retried by the proxy that forwarded it,
+        // and the client of a HALF_CLOSED one has probably left.
         for (var rejection : EnumSet.complementOf(EnumSet.of(Rejection.RETURNED, Rejection.HALF_CLOSED))) {
             var counter = Counter.builder("incumbent.proxy.requests.rejected")
                     .description("Requests that the proxy has failed with an error of its own")

@@ -63,7 +63,8 @@ final class HealthCommandRunner {
         if (checked.isPresent() && checked.get().program().isAlive()) {
             try (var output = new CommandOutput()) {
                 var result = execute(command, checked.get(), output);
-                // The cleanup after the program kills and reaps the command too, which Java reports as exit code 0.
+                // If the program has exited meanwhile, its cleanup may have killed and reaped the command. Java then
+                // reports exit code 0, so the result counts only if the program is still alive.
                 if (checked.get().program().isAlive()) {
                     return result;
                 }
@@ -106,8 +107,9 @@ final class HealthCommandRunner {
     }
 
     /**
-     * Kills what remains of a check, and reaps what earlier checks have left. This process adopts the processes that
-     * outlive the command. A daemon that has left the session, such as a shared SSH connection, ends with the program.
+     * Processes that outlive a health command become children of this process. Kills those of the current check, and
+     * reaps any that have exited. A daemon that has started its own Unix session, such as a shared SSH connection, is
+     * spared until the program ends.
      */
     private static void removeLeftovers(ProgramProcess program, Instant checkStartedAt) {
         var self = ProcessHandle.current();
@@ -115,7 +117,9 @@ final class HealthCommandRunner {
                 .filter(child -> child.pid() != program.supervisorPid())
                 .toList();
         if (!program.isAlive()) {
-            return; // The list may include the next supervisor, and the cleanup after the program kills the check.
+            // The children may already include the supervisor of the next program, which must not be killed. The
+            // cleanup that follows the program's exit removes the leftovers instead.
+            return;
         }
         for (var child : children) {
             boolean belongsToCheck =

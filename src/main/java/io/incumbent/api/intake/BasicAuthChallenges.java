@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * Tracks the requests to sources that use basic authentication. Some senders, such as Amazon SNS, send every webhook
- * without credentials first and repeat it with credentials after a 401 response, so that response loses nothing.
- * Comparing the two counters of a source reveals a sender that never follows up.
+ * without credentials first and repeat it with credentials after a 401 response. That 401 is a challenge, not a lost
+ * webhook. Comparing the counts of missing and present credentials reveals a sender that never follows up.
  */
 final class BasicAuthChallenges {
 

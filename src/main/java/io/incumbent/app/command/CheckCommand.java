@@ -39,9 +39,10 @@ public class CheckCommand {
 
     /** Runs the command and exits. A configuration with which Quarkus cannot start is reported as a failed check. */
     public static void launch(Action.Check options) {
-        if (ConfigChecks.files(CheckCommand::loadFiles).getFirst().status() == Result.Status.FAILED) {
-            // Every report includes the failed check of the files, so there is no failure to add. The other checks
-            // would test stores and a group that the user did not mean.
+        var filesCheck = ConfigChecks.files(CheckCommand::loadFiles).getFirst();
+        if (filesCheck.status() == Result.Status.FAILED) {
+            // Without the files, the other checks would test stores and a group that the user did not mean. The list of
+            // failures is empty because print() checks the files again and reports their failure itself.
             System.exit(printInvalidConfig(List.of(), options));
         }
         // Read this now, because the launcher disables the servers for this process.

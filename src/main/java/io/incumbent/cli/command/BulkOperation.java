@@ -25,8 +25,8 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(200);
 
-    /** The end of the cursor for the last request of a replay, which only records that the replay has finished. */
-    private static final String END_OF_REPLAY = ".ffffffff-ffff-ffff-ffff-ffffffffffff";
+    /** A cursor with this suffix means that all signals are queued. Its request only marks the replay as finished. */
+    private static final String FINAL_CURSOR_SUFFIX = ".ffffffff-ffff-ffff-ffff-ffffffffffff";
 
     /** @param changedBefore the filter that limits a deletion to the signals that a dry run has counted */
     record Result(long total, Optional<String> changedBefore) {}
@@ -54,7 +54,7 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                     body.set("changedBefore", batch.path("changedBefore"));
                 }
                 long previous = total;
-                // The total of a replay includes earlier commands. Without a total, add up the batches.
+                // Prefer the instance's running total, less the share of earlier commands. Otherwise, add the batches.
                 total = batch.has("total") ? batch.path("total").asLong() - doneByEarlierCommands : total + count;
                 if (!batch.hasNonNull("next")) {
                     return new Result(
@@ -80,7 +80,7 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                             ExitCode.FAILURE, "Cannot count the signals, so nothing was deleted. " + failure.reason())
                     : failure;
         }
-        if (body.path("cursor").asText().endsWith(END_OF_REPLAY)) {
+        if (body.path("cursor").asText().endsWith(FINAL_CURSOR_SUFFIX)) {
             invocation.warn("All signals are queued, but the replay may still be recorded as unfinished."
                     + " Do not repeat the command.");
             return new Result(total, Optional.empty());
@@ -100,9 +100,10 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
             try {
                 var batch = api.post(path, Map.of("Idempotency-Key", key), body).json();
                 if (lostResponse.isPresent() && !body.has("dryRun")) {
-                    // An older instance reports no total, and a proxy may drop the key.
+                    // The lost batch goes uncounted if an older instance reports no total, or a proxy drops the key.
                     invocation.warn("A response was lost, so the count may be too low. No signal was affected twice.");
-                    ((ObjectNode) batch).remove("continuedFrom"); // It would refer to this very command.
+                    // The instance may have mistaken the lost request for an earlier, interrupted command.
+                    ((ObjectNode) batch).remove("continuedFrom");
                 }
                 return batch;
             } catch (CommandFailure e) {

@@ -54,6 +54,7 @@ public record SignalCommands(Invocation invocation, ApiClient api) {
             throw invocation.usageError(
                     "Replaying completed signals requires a time range. Add --completed-after or --received-after.");
         }
+        // The name lets the instance continue an interrupted replay if the same command is repeated.
         var request = selection().filterUntilNow().put("name", selection().filterText());
         request.remove("status");
         invocation.printGroup(api.group());
@@ -85,7 +86,8 @@ public record SignalCommands(Invocation invocation, ApiClient api) {
         invocation.printGroup(api.group());
         selection().warnAboutUnknownSource();
         var filter = selection().filter();
-        // Use the instance's clock, because this host's clock may be far from the database's.
+        // A retried signal may fail again while this runs, so later batches select only attempts from before the start.
+        // Get that time from the instance, because this host's clock may be far from the database's.
         var startedAt = api.get("/queue", Map.of()).path("asOf").asText();
         var verb = "queued for immediate retry";
         long total = 0;
@@ -94,7 +96,7 @@ public record SignalCommands(Invocation invocation, ApiClient api) {
                 var batch = api.post("/signals/retry", filter).json();
                 total += batch.path("retried").asLong();
                 more = batch.path("more").asBoolean();
-                filter.put("attemptedBefore", startedAt); // Do not select the signals that have failed again.
+                filter.put("attemptedBefore", startedAt);
             }
         } catch (CommandFailure e) {
             if (total > 0) {

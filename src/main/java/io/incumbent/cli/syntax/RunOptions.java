@@ -128,7 +128,7 @@ public final class RunOptions {
         if (!invocation.has(EXIT_ON_FAILURE)) {
             return invocation.has(RESTART) ? RestartMode.IN_PLACE : RestartMode.NEVER;
         }
-        // With --once, readDaemon rejects the option with a more helpful message.
+        // With --once, adding --restart would not help: readDaemon rejects --exit-on-failure for a job anyway.
         if (!invocation.has(RESTART) && !invocation.has(ONCE)) {
             throw invocation.usageError("--exit-on-failure changes what --restart does. Add --restart.");
         }
@@ -137,8 +137,7 @@ public final class RunOptions {
 
     private static DaemonOptions readDaemon(Invocation invocation) {
         var daemonOnly = new ArrayList<>(List.of(EXIT_ON_FAILURE, EXIT_ZERO, HEALTH_CMD));
-        daemonOnly.addAll(
-                Stream.of(Kind.values()).map(ContainerProbe::optionName).toList());
+        Stream.of(Kind.values()).map(ContainerProbe::optionName).forEach(daemonOnly::add);
         for (var option : daemonOnly) {
             if (invocation.has(ONCE) && invocation.has(option)) {
                 throw invocation.usageError(option + " applies only to a long-running program. Remove it or --once.");

@@ -74,7 +74,7 @@ final class UnverifiedTermLog {
             case Event.Verified(var _, VerifyResponse.Observed(var record)) ->
                 record.map(UnverifiedTermLog::format).orElse("nobody");
             case Event.Verified(var _, VerifyResponse.Expired _) -> "nobody";
-            case Event _ -> "none";
+            case Event _ -> "none"; // No read-back result is available, whereas "nobody" means a free term.
         };
     }
 

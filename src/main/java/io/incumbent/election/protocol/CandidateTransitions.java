@@ -26,7 +26,7 @@ record CandidateTransitions(
     Step next(Candidate role, Event event, long now) {
         return switch (event) {
             case Event.Tick _ when role.giveUpAt().hasPassed(now) -> stepDownTransitions.abandonCandidacy(role, now);
-            // The wait after a promotion is long enough for the instance to become ineligible.
+            // After a PostgreSQL promotion, a claim can take a whole TTL, and eligibility can change in that time.
             case Event.Tick(var eligible)
             when !eligible && role instanceof Claiming claiming && claiming.awaitsPromotion() ->
                 stepDownTransitions.abandonCandidacy(role, now);
@@ -72,7 +72,8 @@ record CandidateTransitions(
                     case LeaseResponse.Rejected _, LeaseResponse.Failed _ ->
                         stepDownTransitions.abandonCandidacy(role, now);
                 };
-            // A claiming candidate renews its lease only after a promotion. An older response belongs to the bid.
+            // After a promotion, a claiming candidate renews its lease before each retry. This is the response to that
+            // renewal if its request was sent later than the one that was last granted. Otherwise, it is a duplicate.
             case Claiming claiming
             when deadlines.trust(sentAt).isAfter(claiming.leaseTrust()) ->
                 claimAfterPromotion(claiming, response, sentAt, now);
@@ -80,7 +81,7 @@ record CandidateTransitions(
         };
     }
 
-    /** Repeats the claim, which names the new timeline if Redis has vouched for it; see {@link Continuity}. */
+    /** Repeats the claim after a lease renewal, which may prove that no term was lost; see {@link Continuity}. */
     private Step claimAfterPromotion(Claiming role, LeaseResponse response, long sentAt, long now) {
         if (!(response instanceof LeaseResponse.Granted granted)
                 || role.leaseTrust().hasPassed(now)) {
@@ -115,7 +116,7 @@ record CandidateTransitions(
      */
     private Step onBidRejected(Bidding role, LeaseResponse.Rejected rejection, long sentAt, long now) {
         var notBefore = deadlines.earliestBidIfNotified(now);
-        if (role.notified()) {
+        if (role.notified()) { // The lease may have been released since the rejection, so bid again soon.
             return toStandbyAndReadTerm(role, notBefore, notBefore, Optional.empty());
         }
         var leaseExpiry = Deadline.after(rejection.remaining(), sentAt);
@@ -130,15 +131,15 @@ record CandidateTransitions(
      * Returns to standby so that the designated successor can bid first. If the successor has not become the leader
      * when the reservation ends, any instance can win.
      *
-     * <p>A former leader also gets this response when it probes the free lease. It keeps ignoring notifications until
-     * its next bid, because the notification of its own release may still be on its way.
+     * <p>Until {@code notBefore}, a former leader only probes the lease, and a free lease gives this response too. It
+     * keeps ignoring notifications until its next bid, because the one for its own release may still be on its way.
      *
      * <p>The standby also reads the term, so that it knows whether PostgreSQL is available while it only probes.
      */
     private Step onLeaseReserved(Bidding role, Duration remaining, long now) {
         var earliest = deadlines.earliestBidIfNotified(now);
-        boolean bidsEarly = role.notified() && role.notBefore().hasPassed(now);
-        var bidAt = bidsEarly ? earliest : deadlines.nextBid(remaining, now);
+        boolean followsNotification = role.notified() && role.notBefore().hasPassed(now);
+        var bidAt = followsNotification ? earliest : deadlines.nextBid(remaining, now);
         var ignoreNotificationsUntil = role.notBefore().earlier(bidAt);
         var notBefore = earliest.later(ignoreNotificationsUntil);
         return toStandbyAndReadTerm(role, bidAt, notBefore, Optional.empty());
@@ -161,7 +162,8 @@ record CandidateTransitions(
                     case TermResponse.Rejected(var holder, var remaining)
                     when expiresSoon(remaining) ->
                         Step.to(waitForPredecessor(claiming, remaining, holder.isPresent(), now));
-                    case TermResponse.Rejected _ -> stepDownTransitions.abandonCandidacy(role, now);
+                    case TermResponse.Rejected _, TermResponse.Failed _ ->
+                        stepDownTransitions.abandonCandidacy(role, now);
                     // Only PostgreSQL still has the reservation, because Redis lost it or expired it early. Wait for
                     // the reservation to end.
                     case TermResponse.Reserved(var remaining) ->
@@ -169,7 +171,6 @@ record CandidateTransitions(
                     case TermResponse.Inherited inherited -> Step.to(waitAfterPromotion(claiming, inherited, now));
                     // The instance did not know about the cordon when it bid. Release the lease for another standby.
                     case TermResponse.Cordoned() -> stepDownTransitions.abandonCandidacy(role, now);
-                    case TermResponse.Failed() -> stepDownTransitions.abandonCandidacy(role, now);
                 };
             case Bidding _, Verifying _ -> Step.to(role);
         };
@@ -185,17 +186,17 @@ record CandidateTransitions(
     }
 
     private Claiming waitForPredecessor(Claiming role, Duration remaining, boolean hasHolder, long now) {
-        // The first retry is exempt from the rate limit, because a term often outlives its lease by a few milliseconds.
-        // A rejection without a holder means that a fenced transaction blocked the claim, or that this bid has already
-        // been released. In the second case, every retry fails until the lease expires, so there is no exemption.
+        // A term often outlives its lease by a few milliseconds, so the first retry is exempt from the rate limit.
+        // A rejection without a holder is not exempt. Its cause is either a fenced transaction that blocked the claim,
+        // or that this bid has already been released, in which case every retry fails until the lease expires.
         var earliest = hasHolder && !role.retried() ? new Deadline(now) : deadlines.earliestClaimRetry(now);
         var retryAt = deadlines.afterExpiry(remaining, now).later(earliest);
         return role.withSchedule(role.leaseTrust(), Optional.of(retryAt));
     }
 
     /**
-     * Keeps the lease until the wait is over. If Redis is likely to vouch, the first retry is exempt from the rate
-     * limit, so that the promotion does not delay the election.
+     * After a promotion, PostgreSQL grants the claim only after a delay, unless Redis vouches that no term was lost. If
+     * Redis is likely to vouch, the first retry is immediate, so that the promotion does not delay the election.
      */
     private Claiming waitAfterPromotion(Claiming role, TermResponse.Inherited response, long now) {
         var continuity = role.continuity().withPromotion(response, now);
@@ -205,10 +206,10 @@ record CandidateTransitions(
         return role.withContinuity(continuity).withSchedule(role.leaseTrust(), Optional.of(retryAt));
     }
 
-    /** Returns the end of the wait, or the time to renew the lease if that is sooner, within the rate limit. */
+    /** Returns the end of PostgreSQL's delay, or the next lease renewal if that is sooner, within the rate limit. */
     private Deadline nextRetryAfterPromotion(TermResponse.Inherited response, long now) {
-        var endOfWait = deadlines.afterExpiry(response.remaining(), now);
-        return endOfWait.earlier(deadlines.nextRenewal(now)).later(deadlines.earliestClaimRetry(now));
+        var endOfDelay = deadlines.afterExpiry(response.remaining(), now);
+        return endOfDelay.earlier(deadlines.nextRenewal(now)).later(deadlines.earliestClaimRetry(now));
     }
 
     /** Stores the term in Redis and reads it back from PostgreSQL, in parallel. */

@@ -13,7 +13,7 @@ public record Renewals(RenewalState lease, RenewalState term) {
         return new Renewals(lease, next);
     }
 
-    /** Returns whether both stores respond and neither has granted, so that neither may wait for the other. */
+    /** A pending renewal normally waits for the other store's grant. If both are pending, that would be a deadlock. */
     boolean bothPending() {
         return lease.isPending() && term.isPending();
     }

@@ -74,7 +74,8 @@ public record RedisLease(
         if (reply.reservation().isPositive()) {
             return new LeaseResponse.Reserved(reply.reservation());
         }
-        // If there is no holder, the request was rejected because of a higher term or because this bid was released.
+        // A free lease is also denied if Redis knows a higher term or this bid was released. A rejection must name a
+        // holder, so this bid stands in.
         return reply.toRejection(holder.orElse(new LeaseHolder(bid, Optional.empty())));
     }
 
@@ -106,14 +107,15 @@ public record RedisLease(
 
     @Override
     public void publish(Notification notification, Duration timeout) {
-        var error = eval(NOTIFY, timeout, notification.text(), keys.channel()).getFirst();
-        log.logPublishError(error);
+        log.logPublishError(
+                eval(NOTIFY, timeout, notification.text(), keys.channel()).getFirst());
     }
 
     @Override
     public LeaseResponse probe(Duration timeout) {
         var reply = new LeaseReply(eval(READ, timeout, Long.toString(ttl.toMillis())));
         var holder = readHolderAndLog(reply);
+        // By the contract of probe(), a free lease is reported as Reserved.
         return holder.isPresent() ? reply.toRejection(holder.get()) : new LeaseResponse.Reserved(reservation);
     }
 

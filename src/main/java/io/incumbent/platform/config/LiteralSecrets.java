@@ -80,7 +80,7 @@ public final class LiteralSecrets implements ConfigSourceInterceptorFactory {
 
     private static String escapeEverything(String name, String text) {
         boolean isList = SECRET_LIST_KEY.matcher(name).matches();
-        var escaped = isList ? LITERAL_BACKSLASH.matcher(text).replaceAll("$0$0") : text;
+        var escaped = isList ? LITERAL_BACKSLASH.matcher(text).replaceAll("$0$0") : text; // Doubles each backslash.
         return escaped.replace("$", "\\$");
     }
 

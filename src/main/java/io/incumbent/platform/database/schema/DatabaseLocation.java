@@ -47,9 +47,9 @@ public record DatabaseLocation(Optional<String> url, Optional<String> schema, Op
     public boolean matches(String instance, String fingerprint) {
         var own = digests(instance);
         var other = Digests.parse(fingerprint);
-        boolean namesSchema = url.isPresent() || schema.isPresent(); // A URL alone means the default schema.
+        boolean schemaSpecified = url.isPresent() || schema.isPresent(); // A URL alone implies the default schema.
         return (url.isEmpty() || own.url().equals(other.url()))
-                && (!namesSchema || own.schema().equals(other.schema()))
+                && (!schemaSpecified || own.schema().equals(other.schema()))
                 && (user.isEmpty() || own.user().equals(other.user()));
     }
 

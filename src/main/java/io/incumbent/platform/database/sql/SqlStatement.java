@@ -26,15 +26,15 @@ public final class SqlStatement {
     /**
      * With {@code synchronous_commit = off}, the server responds before the commit is on disk. With {@code local}, a
      * synchronous replica may not have it. Stricter settings are left unchanged. The setting is read at commit and ends
-     * with the transaction, so this also works behind a pooler. The locking clause routes it to the primary.
+     * with the transaction, so this also works behind a pooler. FOR KEY SHARE makes a pooler use the primary.
      */
     private static final String REQUIRE_DURABLE_COMMIT = """
             SELECT set_config('synchronous_commit', 'on', true)
              WHERE current_setting('synchronous_commit') IN ('off', 'local') FOR KEY SHARE""";
 
     /**
-     * A plan that was chosen while a table was small would scan all of it, so sequential scans are ruled out. The
-     * locking clause routes the settings to the primary.
+     * A generic plan is reused as the table grows. Sequential scans are disabled, because a plan that was chosen for a
+     * small table would keep scanning all of it. FOR KEY SHARE makes a pooler send the settings to the primary.
      */
     private static final SqlStatement USE_GENERIC_PLANS = SqlStatement.of("""
             SELECT set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true),
@@ -154,7 +154,8 @@ public final class SqlStatement {
     /**
      * Appends a statement that is sent in the same round trip. Both must be completely bound.
      *
-     * <p>In autocommit mode, they form one transaction if they include a durable write or have no null value.
+     * <p>In autocommit mode, they normally form one transaction. The exception is that the driver may split them if a
+     * value is SQL NULL (an empty {@code Optional}) and none of them is a durable write.
      */
     public SqlStatement then(SqlStatement next) {
         var allValues = Arrays.copyOf(boundValues(), values.length + next.values.length);

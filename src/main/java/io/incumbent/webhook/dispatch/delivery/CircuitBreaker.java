@@ -48,7 +48,7 @@ final class CircuitBreaker {
         this.random = random;
     }
 
-    /** Returns a number that changes when the breaker opens, starts its first probe, or closes. */
+    /** Changes when the breaker opens, starts probing or closes, so that a caller can recognize outdated results. */
     long generation() {
         return generation;
     }
@@ -104,7 +104,7 @@ final class CircuitBreaker {
             case State.Closed(var failures) -> {
                 state = new State.Closed(Math.min(failures + 1, failureThreshold));
                 if (canOpen && failures + 1 >= failureThreshold) {
-                    open(1, delayBoundNanos(1), now);
+                    openWithBackoff(1, now);
                     return true;
                 }
             }
@@ -133,9 +133,9 @@ final class CircuitBreaker {
     private void reopenIfProbesEnded(State.Probing probing, long now) {
         if (probing.failed + probing.inconclusive >= failureThreshold) {
             if (probing.failed == 0) {
-                open(probing.openCount, initialDelay.toNanos(), now);
+                openWithJitter(probing.openCount, initialDelay, now);
             } else {
-                open(probing.openCount + 1, delayBoundNanos(probing.openCount + 1), now);
+                openWithBackoff(probing.openCount + 1, now);
             }
         }
     }
@@ -150,22 +150,20 @@ final class CircuitBreaker {
     /** Opens the breaker without increasing the delay. Does nothing if it is already open. */
     void open(long now) {
         switch (state) {
-            case State.Closed _ -> open(1, delayBoundNanos(1), now);
-            case State.Probing probing -> open(probing.openCount, delayBoundNanos(probing.openCount), now);
+            case State.Closed _ -> openWithBackoff(1, now);
+            case State.Probing probing -> openWithBackoff(probing.openCount, now);
             case State.Open _ -> {}
         }
     }
 
-    private long delayBoundNanos(int openCount) {
-        return Backoff.doubled(initialDelay, openCount - 1, maxDelay).toNanos();
+    private void openWithBackoff(int openCount, long now) {
+        openWithJitter(openCount, Backoff.doubled(initialDelay, openCount - 1, maxDelay), now);
     }
 
-    /**
-     * Opens the breaker for a random time between {@code boundNanos / 2} and {@code boundNanos}. The jitter prevents
-     * instances from probing at the same time.
-     */
-    private void open(int openCount, long boundNanos, long now) {
-        var delay = Duration.ofNanos(boundNanos / 2 + random.nextLong(boundNanos / 2 + 1));
+    /** Opens for a random time between half the bound and the bound, so that instances do not probe simultaneously. */
+    private void openWithJitter(int openCount, Duration bound, long now) {
+        long halfNanos = bound.toNanos() / 2;
+        var delay = Duration.ofNanos(halfNanos + random.nextLong(halfNanos + 1));
         state = new State.Open(Deadline.after(delay, now), openCount);
         generation++;
     }

@@ -31,7 +31,7 @@ public final class TargetProbe {
 
     /** Performs the DNS lookup, the TCP connection and the TLS handshake. Returns the problem, if there is one. */
     public Optional<String> connect() {
-        // The permission to send is checked, and denied, once the connection is open.
+        // The client connects first, and then sends only if the last argument returns true.
         var result = client.send(Map.of(), new byte[0], timeout, () -> false).join();
         return result instanceof SendResult.NotConnected(var reason) ? Optional.of(reason) : Optional.empty();
     }

@@ -15,7 +15,7 @@ public final class JsonPruner {
         void visit(int index, int depth, boolean structural);
     }
 
-    /** The containers at the reader's deepest level must be empty, or they could contain another level. */
+    /** Content at this depth can include containers, whose brackets are kept and use the reader's last level. */
     private static final int MAX_KEPT_DEPTH = StrictJsonReader.MAX_DEPTH - 1;
 
     private JsonPruner() {}

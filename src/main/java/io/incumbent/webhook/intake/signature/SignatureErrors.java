@@ -77,7 +77,6 @@ public final class SignatureErrors {
         return describeFirst(format.timestamp().orElseThrow().locations());
     }
 
-    /** Describes the first of several alternative locations. */
     private static String describeFirst(List<Location> locations) {
         return locations.getFirst().describe();
     }
