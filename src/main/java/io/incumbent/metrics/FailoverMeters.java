@@ -12,8 +12,8 @@ import jakarta.inject.Singleton;
 import java.util.ArrayList;
 
 /**
- * Exposes whether a failover or a ride-through would work. These gauges need no query, unlike the leader's number of
- * standbys, which is unknown once the leader cannot open a connection.
+ * Exposes whether a failover or a ride-through would work. These gauges need no query, so they remain available when
+ * the leader cannot open a connection to count its standbys.
  */
 @Singleton
 @Startup // Registers the gauges before the first scrape.

@@ -81,7 +81,7 @@ public class MetricsSnapshots {
                 .put("lastHeartbeat", syncMeters.lastHeartbeatAt())
                 .put("signOfLifeEveryMillis", heartbeatConfig.heartbeatInterval())
                 .put("followerPolicy", signalsConfig.standbyPolicy().name().toLowerCase(Locale.ROOT))
-                .put("leadershipChanges", sumCounters("incumbent.leadership.changes"))
+                .put("leadershipChanges", leadershipChanges())
                 .put("splitBrains", splitBrainLog.count())
                 .put("currentLeaderRedis", comparison.flatMap(Comparison::redis))
                 .put("currentLeaderDb", comparison.flatMap(Comparison::postgres))
@@ -103,8 +103,8 @@ public class MetricsSnapshots {
         return samples.currentSample().map(sample -> JsonObject.mapFrom(sample.queue()));
     }
 
-    private long sumCounters(String counterName) {
-        return (long) registry.find(counterName).counters().stream()
+    private long leadershipChanges() {
+        return (long) registry.find("incumbent.leadership.changes").counters().stream()
                 .mapToDouble(Counter::count)
                 .sum();
     }

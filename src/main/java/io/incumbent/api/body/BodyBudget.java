@@ -12,7 +12,7 @@ public class BodyBudget {
 
     private final AtomicLong reservedBytes = new AtomicLong();
 
-    /** Reserves the given number of bytes. Returns false and reserves nothing if that would exceed the budget. */
+    /** Returns false and reserves nothing if the bytes would exceed the budget. */
     boolean tryReserve(int bytes) {
         if (reservedBytes.addAndGet(bytes) <= maxBytes) {
             return true;

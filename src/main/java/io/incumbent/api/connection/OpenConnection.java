@@ -30,7 +30,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     private static final int CHECKS_PER_TIMEOUT = 4;
 
-    /** High enough to span the gap between two requests from a busy sender. */
+    /** {@link ServerConnections} ticks every 100 ms, so this spans the gap between two requests of a busy sender. */
     private static final int IDLE_TICKS_BEFORE_CLOSE = 10;
 
     private static final long HTTP2_NO_ERROR = 0;
@@ -97,6 +97,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
+        // Bytes on an idle connection start a request, except with HTTP/2, where they can be control frames.
         if (activeRequests == 0 && !awaitingHeaders && !http2) {
             awaitingHeaders = true;
             lastActivityAt = System.nanoTime();
@@ -107,7 +108,6 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
     /** Records that the headers of a request have arrived. Must be called on the event loop. */
     void onRequest(RoutingContext context) {
         httpConnection = context.request().connection();
-        // With HTTP/2, incoming bytes can be control frames and do not imply that a request has started.
         http2 = context.request().version() == HttpVersion.HTTP_2;
         activeRequests++;
         idleTicks = 0;
@@ -129,7 +129,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes the connection once it has been idle for {@link #IDLE_TICKS_BEFORE_CLOSE} calls to this method. */
+    /** Called repeatedly after leadership is lost or during shutdown, to close the connection once it stays idle. */
     void onIdleTick() {
         runOnEventLoop(() -> {
             if (activeRequests == 0 && ++idleTicks >= IDLE_TICKS_BEFORE_CLOSE) {

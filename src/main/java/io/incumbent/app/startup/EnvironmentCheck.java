@@ -61,8 +61,8 @@ public final class EnvironmentCheck {
     }
 
     /**
-     * Returns a warning for each other variable that looks like a setting but is not read. These are not errors,
-     * because they may be meant for another program.
+     * Returns a warning for each misspelled variable, and for each variable of {@code incumbent run} that was set by
+     * hand. These are not errors, because they may be meant for another program.
      */
     public static List<String> findIgnoredVariables(Map<String, String> environment) {
         boolean startedByRun = environment.containsKey("INCUMBENT_TERM");
@@ -102,6 +102,6 @@ public final class EnvironmentCheck {
                     + " INCUMBENT_SCHEDULES_REPORT_CRON. For any other name, use the key itself as the variable name,"
                     + " as in incumbent.schedules.my-report.cron";
         }
-        return SettingNames.hint(variable, !variable.contains("."));
+        return SettingNames.hint(variable, /* asVariable= */ !variable.contains("."));
     }
 }

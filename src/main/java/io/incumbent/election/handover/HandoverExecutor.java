@@ -48,7 +48,7 @@ final class HandoverExecutor {
     private final Consumer<Event> inbox;
     private final ElectionStores stores;
     private final ClaimPreparation preparation;
-    private final Consumer<Runnable> departure;
+    private final Consumer<Runnable> announceDeparture;
     private final Consumer<HandoverEvent> results;
     private final Map<Long, Consumer<Reply>> callbacks = new HashMap<>();
     private long lastRequestId;
@@ -56,7 +56,7 @@ final class HandoverExecutor {
 
     /**
      * @param inbox receives events for the election
-     * @param departure announces in Redis that this instance has left the election, and then runs its argument
+     * @param announceDeparture publishes in Redis that this instance has left the election, and then runs its argument
      * @param results receives the results of commands, on any thread
      */
     HandoverExecutor(
@@ -66,7 +66,7 @@ final class HandoverExecutor {
             Consumer<Event> inbox,
             ElectionStores stores,
             ClaimPreparation preparation,
-            Consumer<Runnable> departure,
+            Consumer<Runnable> announceDeparture,
             Consumer<HandoverEvent> results) {
         this.identity = identity;
         this.threads = threads;
@@ -75,7 +75,7 @@ final class HandoverExecutor {
         this.inbox = inbox;
         this.stores = stores;
         this.preparation = preparation;
-        this.departure = departure;
+        this.announceDeparture = announceDeparture;
         this.results = results;
     }
 
@@ -93,12 +93,13 @@ final class HandoverExecutor {
         switch (command) {
             case HandoverCommand.MarkShuttingDown _ ->
                 eligibility.report(Source.SHUTDOWN, Optional.of(new Ineligibility.ShuttingDown()));
-            case HandoverCommand.MarkSteppingDown(var steppingDown)
-            when steppingDown ->
-                eligibility.reportQuietly(Source.HANDOVER, Optional.of(new Ineligibility.SteppingDown()));
-            case HandoverCommand.MarkSteppingDown _ -> { // The step-down is over.
-                advertisement.setHandoverMessage(Optional.empty());
-                eligibility.report(Source.HANDOVER, Optional.empty());
+            case HandoverCommand.MarkSteppingDown(var steppingDown) -> {
+                if (steppingDown) {
+                    eligibility.reportQuietly(Source.HANDOVER, Optional.of(new Ineligibility.SteppingDown()));
+                } else {
+                    advertisement.setHandoverMessage(Optional.empty());
+                    eligibility.report(Source.HANDOVER, Optional.empty());
+                }
             }
             case HandoverCommand.Resend(var message) -> {
                 stores.publish(message);
@@ -129,10 +130,14 @@ final class HandoverExecutor {
                                 + " Send SIGTERM or SIGINT again to stop waiting.")
                         .with("atMostMs", limit.toMillis()));
             case HandoverCommand.LogLongWait(var phase) -> LOG.info("still waiting for " + phase.waitingFor());
-            case HandoverCommand.LogTimeout(var phase)
-            when phase instanceof Phase.SteppingDown || phase instanceof Phase.Leaving ->
-                LOG.warn("timed out waiting for " + phase.waitingFor());
-            case HandoverCommand.LogTimeout(var phase) -> LOG.info("timed out waiting for " + phase.waitingFor());
+            case HandoverCommand.LogTimeout(var phase) -> {
+                var message = "timed out waiting for " + phase.waitingFor();
+                if (phase instanceof Phase.SteppingDown || phase instanceof Phase.Leaving) {
+                    LOG.warn(message);
+                } else {
+                    LOG.info(message);
+                }
+            }
         }
     }
 
@@ -164,23 +169,23 @@ final class HandoverExecutor {
 
     private void drain(TermWork termWork, boolean limited) {
         boolean succeeded = false;
-        Optional<CompletionStage<?>> overdue = Optional.empty();
+        Optional<CompletionStage<?>> overdueStop = Optional.empty();
         try {
             if (limited) {
                 termWork.drain();
             } else {
-                overdue = termWork.drainWithoutLimit();
+                overdueStop = termWork.drainWithoutLimit();
             }
             succeeded = true;
         } catch (InterruptedException | RuntimeException e) {
             LOG.error(LogMessage.of("cannot drain the work in progress, so the handover is abandoned"), e);
         } finally {
             results.accept(
-                    overdue.isPresent()
+                    overdueStop.isPresent()
                             ? new HandoverEvent.DrainOverdue()
                             : new HandoverEvent.DrainFinished(succeeded));
         }
-        overdue.ifPresent(stopped -> {
+        overdueStop.ifPresent(stopped -> {
             LOG.warn("the application has not stopped within incumbent.application.stop-timeout, so the failback"
                     + " waits for it. To enforce the time limit, run 'incumbent step-down'.");
             var _ = stopped.thenRun(() ->
@@ -198,7 +203,7 @@ final class HandoverExecutor {
                     results.accept(written);
                 }
             };
-            departure.accept(onComplete);
+            announceDeparture.accept(onComplete);
             stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, _ -> onComplete.run());
         } else {
             results.accept(written);

@@ -19,8 +19,8 @@ public final class EarlyLogin implements TransitionListener, NotificationListene
     private final ElectionStores stores;
     private final ClaimPreparation preparation;
 
-    /** Whether this standby's latest request was a bid. One that is ineligible or outranked only probes the lease. */
-    private final AtomicBoolean bidsFirst = new AtomicBoolean();
+    /** Set by each bid of a standby. An ineligible or outranked standby only probes the lease, and does not log in. */
+    private final AtomicBoolean mayLogIn = new AtomicBoolean();
 
     public EarlyLogin(ElectionStores stores, ClaimPreparation preparation) {
         this.stores = stores;
@@ -32,12 +32,12 @@ public final class EarlyLogin implements TransitionListener, NotificationListene
         switch (step.role()) {
             case Role.Bidding _
             when before instanceof Role.Standby ->
-                bidsFirst.set(step.commands().getFirst() instanceof Command.AcquireLease);
+                mayLogIn.set(step.commands().getFirst() instanceof Command.AcquireLease);
             case Role.SteppingDown role
             when before instanceof Role.Leader && isUnprepared(role) ->
                 stores.publish(new Notification.ReleaseAnnounced());
-            case Role.Standby _, Role.Bidding _ -> {}
-            case Role _ -> bidsFirst.set(false);
+            case Role.Standby _, Role.Bidding _ -> {} // The latest bid or probe still applies.
+            case Role _ -> mayLogIn.set(false);
         }
     }
 
@@ -48,7 +48,7 @@ public final class EarlyLogin implements TransitionListener, NotificationListene
     /** Logs in at most once per bid, because a process that resumes after a pause may receive many announcements. */
     @Override
     public void onNotification(Notification notification) {
-        if (notification instanceof Notification.ReleaseAnnounced && bidsFirst.getAndSet(false)) {
+        if (notification instanceof Notification.ReleaseAnnounced && mayLogIn.getAndSet(false)) {
             preparation.startLogin();
         }
     }

@@ -34,9 +34,9 @@ public record InstanceTable(
         Advertisement advertisement) {
 
     /**
-     * Marks the rows of instances that refresh their heartbeat once per renew interval. Older releases do so less often
-     * than once per TTL, so they must be judged by their own staleness threshold. The marker is stored in the
-     * {@code nonce} column, whose value is meaningful only to the instance that wrote it.
+     * A prefix of the {@code nonce} column, which marks an instance that sends a heartbeat once per renew interval.
+     * Such an instance is overdue after at most one TTL. Older releases send heartbeats less often, so only their
+     * staleness threshold applies. The rest of the nonce is opaque to other instances.
      */
     public static final String FREQUENT_HEARTBEATS_PREFIX = "frequent-heartbeats:";
 
@@ -115,15 +115,15 @@ public record InstanceTable(
 
     /** Releases the term of crashed instances. Only this cleanup writes to the rows of another instance. */
     void releaseCrashed(Connection connection, List<String> instances) throws SQLException {
-        withInstances(RELEASE_CRASHED, instances).execute(connection);
+        withCrashed(RELEASE_CRASHED, instances).execute(connection);
     }
 
     /** Expires the signal claims of crashed instances, and returns the number of signals that were requeued. */
     int expireSignalClaims(Connection connection, List<String> instances) throws SQLException {
-        return withInstances(EXPIRE_SIGNAL_CLAIMS, instances).execute(connection);
+        return withCrashed(EXPIRE_SIGNAL_CLAIMS, instances).execute(connection);
     }
 
-    private SqlStatement withInstances(SqlStatement statement, List<String> instances) {
+    private SqlStatement withCrashed(SqlStatement statement, List<String> instances) {
         return statement.with("group_name", identity.group()).with("instances", instances.toArray(String[]::new));
     }
 

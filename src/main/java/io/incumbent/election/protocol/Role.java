@@ -7,7 +7,10 @@ import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
-/** The role of this instance in the election. Each role carries only the data that is valid in that state. */
+/**
+ * The role of this instance in the election. Each role carries only the data that is valid in that state.
+ * {@code leaseTrust} and {@code termTrust} are the times until which the instance may rely on its lease and its term.
+ */
 public sealed interface Role {
 
     /** Returns the latest bid of this instance. */
@@ -69,7 +72,7 @@ public sealed interface Role {
 
     /** The instance is trying to become the leader. */
     sealed interface Candidate extends Role {
-        /** Returns the number of consecutive earlier candidacies that were granted a term but could not verify it. */
+        /** See {@link Standby#failedVerifications}. */
         int failedVerifications();
 
         /** Returns when to abandon this bid if the current request has received no response. */
@@ -90,8 +93,8 @@ public sealed interface Role {
      * The candidate has requested the lease.
      *
      * @param leader the last known leader, which is kept because most bids only confirm that it is still the leader
-     * @param notified whether a release notification arrived in the meantime, in which case the lease may have become
-     *     free just after the rejection
+     * @param notified whether a release notification has arrived since the request. If so, the lease may be free even
+     *     if the request is rejected.
      * @param notBefore the value of {@link Standby#notBefore} when the request was sent
      */
     record Bidding(
@@ -164,11 +167,11 @@ public sealed interface Role {
             implements Candidate {
 
         Verifying withStored(Deadline trust, Optional<String> latestWitness) {
-            return with(leaseTrust.later(trust), true, verified, retryAt, latestWitness);
+            return with(leaseTrust.later(trust), /* isStored= */ true, verified, retryAt, latestWitness);
         }
 
         Verifying withVerified() {
-            return with(leaseTrust, stored, true, Optional.empty(), witness);
+            return with(leaseTrust, stored, /* isVerified= */ true, Optional.empty(), witness);
         }
 
         Verifying withRetryAt(Optional<Deadline> retryTime) {
@@ -293,7 +296,6 @@ public sealed interface Role {
      * @param until when to start the next phase even if the current one has not completed
      * @param stopping whether the instance is shutting down and will not bid again
      * @param successor the instance to reserve leadership for
-     * @param failedVerifications the count to carry over to {@link Standby}
      */
     record SteppingDown(
             Bid bid,

@@ -22,8 +22,7 @@ record ReplicationInfo(String id, long offset, List<Replica> replicas) {
 
     private static final Pattern REPLICA_LINE = Pattern.compile("slave\\d+:.*");
 
-    /** A replication ID, which has 40 hexadecimal digits that are not all zero. */
-    private static final Pattern SERVER_ID = Pattern.compile("(?!0+$)[0-9a-f]{40}");
+    private static final Pattern REPLICATION_ID = Pattern.compile("(?!0+$)[0-9a-f]{40}");
 
     record Replica(long offset, long lagSeconds) {}
 
@@ -56,9 +55,9 @@ record ReplicationInfo(String id, long offset, List<Replica> replicas) {
                 : 0;
     }
 
-    /** Returns false for the placeholders that a proxy or another implementation may report. */
+    /** Returns false for a placeholder ID, such as all zeros, from a proxy or another implementation. */
     boolean identifiesServer() {
-        return SERVER_ID.matcher(id).matches();
+        return REPLICATION_ID.matcher(id).matches();
     }
 
     boolean hasPosition() {

@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 /**
  * The content of a {@link RestartFile}.
  *
- * @param instances the IDs of the processes that used the file and have not been released yet, oldest first
+ * @param instances the IDs of the processes that used the file and may still hold a lease or term, oldest first
  * @param reportedUntil the end of the latest validity period that was reported to an application, on the boot-time
  *     clock
  */

@@ -22,19 +22,18 @@ record FailureHistory(WorkSnapshot snapshot) {
                 .toList();
     }
 
-    /** Returns the failures in a row, or none if the work has recovered from the latest one. */
+    /** Returns the failures since the work last recovered or had a long run, without early exits. */
     List<Failure> inARow() {
         var streak = new ArrayList<Failure>();
         for (var failure : recent()) {
             if (isEarlyExit(failure)) {
                 continue;
             }
-            // A failure without a known ready time counts only if it came soon after the start.
-            boolean counts = failure.readyFor().isPresent() || failure.quick();
+            boolean mayFollowLongRun = failure.readyFor().isEmpty() && !failure.quick();
             boolean isLatest = streak.isEmpty();
             boolean recovered =
                     isLatest ? hasRecoveredFromLatest(failure) : wasReadySince(failure, WorkFailure.RESET_TIME);
-            if (!counts || recovered) {
+            if (mayFollowLongRun || recovered) {
                 break;
             }
             streak.add(failure);
@@ -69,15 +68,15 @@ record FailureHistory(WorkSnapshot snapshot) {
     }
 
     /**
-     * Estimates how long the work has been ready if the leader does not report that. A leader of an earlier release
-     * reports either no work at all or only that the work is stable. The estimate also covers a crash that was recorded
-     * long after it happened.
+     * Estimates the ready time after a failure if none was reported, as with a leader of an earlier release or a crash
+     * that was recorded long after it happened.
      */
     private Duration unreportedReadyTime(Failure failure) {
         var holder = snapshot.holder();
         if (holder.isPresent() && holder.get().state().isEmpty()) {
-            return holder.get().ledFor();
+            return holder.get().ledFor(); // The leader reports no work at all.
         }
+        // A leader of an earlier release may report that the work is stable, but not for how long it has been ready.
         if (snapshot.stableAt().isPresent() && failure.readyAfterward().compareTo(WorkFailure.STABLE_RUN_TIME) < 0) {
             return Duration.between(failure.failedAt(), snapshot.stableAt().get());
         }

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the evidence. Unless noted otherwise, a method throws {@link DatabaseUnavailableException}
- * or {@link PoolExhaustedException} if PostgreSQL cannot be queried.
+ * Reads the {@link Evidence} from which the status is computed. If PostgreSQL cannot be queried, methods throw
+ * {@link DatabaseUnavailableException} or {@link PoolExhaustedException}.
  *
  * @param localState supplies the state of this instance, or empty if this process is not part of the election
  */
@@ -43,7 +43,7 @@ public record StatusReader(LeadershipQueries queries, Supplier<Optional<Leadersh
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Outage outage) {}
 
-    /** Returns the evidence for the status of the group. See {@link Evidence} for the parameters. */
+    /** See {@link Evidence} for the parameters. */
     public Evidence evidence(String group, Optional<String> leaderlessImpact) {
         var snapshot = Optional.of(queries.snapshot()).filter(GroupSnapshot::primary);
         // The local state must be nearly as old as the snapshot, so it is read before the next query.
@@ -92,8 +92,7 @@ public record StatusReader(LeadershipQueries queries, Supplier<Optional<Leadersh
 
     /** @param staleAfter the heartbeat age at which an instance is stale, or empty for its own threshold */
     public List<InstanceStatus> instances(Optional<Duration> staleAfter) {
-        var snapshot = queries.snapshot();
-        return new Roles(snapshot, localState.get()).instances(staleAfter);
+        return new Roles(queries.snapshot(), localState.get()).instances(staleAfter);
     }
 
     /** Returns the most recent history entries that match the filter, newest first. */

@@ -31,7 +31,7 @@ public record Poll(
      * @param awaitingSuccessor whether this instance has handed over its latest term, and no other instance has taken
      *     over
      * @param reservedForSelf whether the latest term has just been released to this instance
-     * @param handoverMessage the latest message of the nominee that was asked for, or otherwise of the leader
+     * @param handoverMessage the latest message of the nominee if the query names one, or otherwise of the leader
      */
     public record Peers(
             Map<String, Rank> standbys,

@@ -84,12 +84,14 @@ public final class LogFilter implements Filter {
     private static final String AFTER_SHUTDOWN_MARKER = "[Error Occurred After Shutdown]";
 
     /**
-     * The latest occurrence of a warning.
-     *
-     * @param sequence the sequence number of the record that was logged. The filter runs once per handler, and must
-     *     accept that record each time.
+     * @param loggedSequence the sequence number of the record that was logged. The filter runs once per handler, and
+     *     must accept that record each time.
      */
-    private record Occurrence(Instant at, long sequence) {}
+    private record Occurrence(Instant lastSeenAt, long loggedSequence) {
+        boolean isExpired(Instant now) {
+            return Duration.between(lastSeenAt, now).compareTo(QUIET_PERIOD) > 0;
+        }
+    }
 
     private final Map<String, Occurrence> occurrences = new ConcurrentHashMap<>();
     private final boolean jsonEnabled;
@@ -101,16 +103,14 @@ public final class LogFilter implements Filter {
 
     @Override
     public boolean isLoggable(LogRecord record) {
-        var category = String.valueOf(record.getLoggerName());
-        boolean loggable =
-                record.getLevel().intValue() < Level.WARNING.intValue() || passesLibraryRules(category, record);
-        if (loggable) {
-            if (jsonEnabled && record instanceof ExtLogRecord extended) {
-                copyFieldsToMdc(extended);
-            }
-            LogRecordSanitizer.sanitize(record);
+        if (record.getLevel().intValue() >= Level.WARNING.intValue() && !passesLibraryRules(record)) {
+            return false;
         }
-        return loggable;
+        if (jsonEnabled && record instanceof ExtLogRecord extended) {
+            copyFieldsToMdc(extended);
+        }
+        LogRecordSanitizer.sanitize(record);
+        return true;
     }
 
     private static void copyFieldsToMdc(ExtLogRecord record) {
@@ -120,7 +120,8 @@ public final class LogFilter implements Filter {
         }
     }
 
-    private boolean passesLibraryRules(String category, LogRecord record) {
+    private boolean passesLibraryRules(LogRecord record) {
+        var category = String.valueOf(record.getLoggerName());
         if (category.startsWith(VERTX_RECORDER_CATEGORY)) {
             return !text(record).contains(AFTER_SHUTDOWN_MARKER);
         }
@@ -144,13 +145,13 @@ public final class LogFilter implements Filter {
         var now = record.getInstant();
         var last = occurrences.compute(
                 record.getLoggerName() + " " + text,
-                (_, previous) -> previous == null || isExpired(previous.at(), now)
+                (_, previous) -> previous == null || previous.isExpired(now)
                         ? new Occurrence(now, record.getSequenceNumber())
-                        : new Occurrence(now, previous.sequence()));
+                        : new Occurrence(now, previous.loggedSequence()));
         // Evict expired entries. Messages that contain a connection ID never repeat and would accumulate.
-        occurrences.values().removeIf(occurrence -> isExpired(occurrence.at(), now));
-        if (last.sequence() != record.getSequenceNumber()) {
-            return false; // An earlier record with this text has been logged.
+        occurrences.values().removeIf(occurrence -> occurrence.isExpired(now));
+        if (last.loggedSequence() != record.getSequenceNumber()) {
+            return false;
         }
         if (thrown.isPresent()) {
             record.setThrown(null);
@@ -170,9 +171,5 @@ public final class LogFilter implements Filter {
             record.setMessage(text);
         }
         record.setParameters(null);
-    }
-
-    private static boolean isExpired(Instant at, Instant now) {
-        return Duration.between(at, now).compareTo(QUIET_PERIOD) > 0;
     }
 }

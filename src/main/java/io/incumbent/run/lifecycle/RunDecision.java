@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What the recorded runs of a group mean for one invocation. */
+/** Whether one invocation of a {@code --once} job may start, given the group's recorded runs. */
 public sealed interface RunDecision {
 
     /** No run stands in the way. The previous run is included only if its outcome is unknown. */
@@ -17,7 +17,7 @@ public sealed interface RunDecision {
     /** The invocation must not start the job because of another run. */
     record Skip(SkipReason reason, RecordedRun run) implements RunDecision {}
 
-    /** The start deadline passed before the runs were read, so a run in this window may have been deleted. */
+    /** The runs were read after the start deadline, when a duplicate may already have been deleted. */
     record TooLate() implements RunDecision {}
 
     enum SkipReason {
@@ -33,6 +33,7 @@ public sealed interface RunDecision {
     /**
      * Decides for an invocation. Only a leader may act on {@link Vacant}, in the fenced transaction that read the runs.
      *
+     * @param window how close in time another invocation must be to count as a duplicate
      * @param runs the latest runs, newest first, including all that can be within the window
      */
     static RunDecision of(
@@ -40,7 +41,7 @@ public sealed interface RunDecision {
         var previous =
                 runs.stream().filter(run -> !run.instance().equals(instance)).findFirst();
         var unknown = previous.filter(run -> run.status() == RecordedRun.Status.UNKNOWN);
-        // An earlier attempt may have committed although its response was lost.
+        // An earlier attempt to record this run may have committed although its response was lost.
         var own = runs.stream().filter(run -> run.instance().equals(instance)).findFirst();
         if (own.isPresent()) {
             return new Recorded(own.get().term(), unknown);
@@ -69,7 +70,7 @@ public sealed interface RunDecision {
     }
 
     private static SkipReason reasonToSkip(RecordedRun run, String commandDigest) {
-        if (!run.commandDigest().orElse(commandDigest).equals(commandDigest)) {
+        if (run.commandDigest().isPresent() && !run.commandDigest().get().equals(commandDigest)) {
             return SkipReason.DIFFERENT_COMMAND;
         }
         return switch (run.status()) {

@@ -25,7 +25,7 @@ public final class PortableCopy {
     /** The resource that {@link EntryPointFeature} creates. */
     static final String ENTRY_POINT = "portable/entry";
 
-    /** Java loads these by name to look up foreign functions, so the binary does not list them. */
+    /** Java loads these by name to look up foreign functions. Preloading them makes the loader list them too. */
     private static final String LOADED_BY_NAME = "libc.so.6 libm.so.6 libdl.so.2";
 
     /** Matches a line such as {@code libz.so.1 => /lib/libz.so.1 (0x7f3a)}, and captures the name and the file. */

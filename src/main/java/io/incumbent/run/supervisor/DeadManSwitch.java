@@ -31,7 +31,8 @@ final class DeadManSwitch {
 
     DeadManSwitch(Consumer<String> warnings) {
         this.warnings = warnings;
-        this.maxGroups = Math.clamp((OpenFileLimit.current().hard() - RESERVED_DESCRIPTORS) / 2, 1, MAX_GROUPS);
+        long maxPipes = (OpenFileLimit.current().hard() - RESERVED_DESCRIPTORS) / 2; // A pipe has two descriptors.
+        this.maxGroups = Math.clamp(maxPipes, 1, MAX_GROUPS);
     }
 
     /**

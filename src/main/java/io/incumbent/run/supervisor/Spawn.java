@@ -29,7 +29,7 @@ final class Spawn {
         for (var name : Objects.requireNonNull(new File("/proc/self/fd").list())) {
             int descriptor = Integer.parseInt(name);
             if (descriptor > STDERR_FILENO) {
-                var _ = Descriptors.closeOnExec(descriptor); // The descriptor of the listing itself is closed by now.
+                var _ = Descriptors.closeOnExec(descriptor); // Fails for the listing's own, already closed descriptor.
             }
         }
         var files = new ArrayList<OpenFile>();

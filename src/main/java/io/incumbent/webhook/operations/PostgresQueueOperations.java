@@ -52,7 +52,7 @@ class PostgresQueueOperations implements QueueOperations {
         var delete = DELETE_PAUSES.with("group_name", group).with("source", source);
         Optional<PauseState> state = connections.withConnection(connection -> {
             if (source.isPresent() && areAllSourcesPaused(connection)) {
-                return Optional.empty();
+                return Optional.empty(); // One source cannot be exempted from a pause of all sources.
             }
             return Optional.of(changePauses(connection, delete, "queue-resume", source, command));
         });

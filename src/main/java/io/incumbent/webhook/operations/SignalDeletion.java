@@ -36,11 +36,13 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
         var result = connections.withConnection(connection -> {
             connection.setAutoCommit(false);
             if (erase(connection, new UUID[] {signal}, DELETABLE) == 0) {
-                return Sql.queryFirst(connection, SELECT_STATUS, row -> row.getString(1), signal, group)
-                        .map(status -> status.equals(DeliveryStatus.DELETED.name())
-                                ? DeleteResult.DELETED
-                                : DeleteResult.IN_PROGRESS)
-                        .orElse(DeleteResult.NOT_FOUND);
+                var status = Sql.queryFirst(connection, SELECT_STATUS, row -> row.getString(1), signal, group);
+                if (status.isEmpty()) {
+                    return DeleteResult.NOT_FOUND;
+                }
+                return status.get().equals(DeliveryStatus.DELETED.name())
+                        ? DeleteResult.DELETED
+                        : DeleteResult.IN_PROGRESS;
             }
             long id = audit.add(connection, ACTION, Optional.empty(), Optional.of("id=" + signal), command);
             audit.recordProgress(connection, id, 1, /* finished= */ true);
@@ -55,8 +57,8 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
             throws SQLException {
         Optional<Batch> result = connections.withConnection(connection -> {
             connection.setAutoCommit(false);
-            long id = cursor.isPresent() ? cursor.get().command() : begin(connection, filter, command);
-            var entry = audit.lock(connection, ACTION, id);
+            long auditId = cursor.isPresent() ? cursor.get().command() : findOrBegin(connection, filter, command);
+            var entry = audit.lock(connection, ACTION, auditId);
             if (entry.isEmpty()) {
                 return Optional.empty();
             }
@@ -69,28 +71,29 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
                 throw new TooManySignalsException(maxCount, deletedBefore);
             }
             int count = erase(connection, page.ids(), List.of(filter.status().name()));
-            audit.recordProgress(connection, id, count, page.next().isEmpty());
+            audit.recordProgress(connection, auditId, count, page.next().isEmpty());
             connection.commit();
             return Optional.of(new Batch(
                     count,
                     deletedBefore + count,
-                    page.next().map(after -> new BatchCursor(id, after)),
+                    page.next().map(after -> new BatchCursor(auditId, after)),
                     Optional.empty()));
         });
         wakeup.notifySignalsDue();
         return result;
     }
 
-    private long begin(Connection connection, SignalFilter filter, QueueCommand command) throws SQLException {
-        var repeated = audit.lockAndFindByKey(connection, ACTION, command);
-        if (repeated.isPresent()) {
-            return repeated.get();
+    private long findOrBegin(Connection connection, SignalFilter filter, QueueCommand command) throws SQLException {
+        var existing = audit.lockAndFindByKey(connection, ACTION, command);
+        if (existing.isPresent()) {
+            return existing.get();
         }
         long id = audit.add(connection, ACTION, filter.source(), Optional.of(filter.describe()), command);
         audit.addKey(connection, id, command);
         return id;
     }
 
+    /** Counts only signals changed before now, and returns that bound so that the deletion ignores later ones. */
     QueueOperations.Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
         return connections.withConnection(connection -> {
             var now = Sql.queryOne(connection, SELECT_CLOCK, row -> Sql.optionalInstant(row, "at")
@@ -99,7 +102,7 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
             var page = page(connection, filter.withRanges(filter.received(), changed), cursor);
             return new QueueOperations.Count(
                     page.matches().size(),
-                    page.next().map(id -> new BatchCursor(/* command= */ 0, id)),
+                    page.next().map(after -> new BatchCursor(/* command= */ 0, after)),
                     changed.before().orElseThrow());
         });
     }

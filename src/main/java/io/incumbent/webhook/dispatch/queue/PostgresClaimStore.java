@@ -56,10 +56,9 @@ class PostgresClaimStore implements ClaimStore {
         var result = claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), claimDuration);
         boolean nothingClaimed = result instanceof ClaimResult.Claimed claimed
                 && claimed.signals().isEmpty();
-        boolean maintenanceReserved = nothingClaimed
-                && maintenance.tryReserveRun(/* underLoad= */ false).isZero();
-        int unblocked = maintenanceReserved ? maintenance.run().unblocked() : 0;
-        if (unblocked > 0) {
+        boolean mayRunMaintenance = nothingClaimed
+                && maintenance.tryReserveRun(/* underLoad= */ false).isZero(); // A zero wait reserves the run.
+        if (mayRunMaintenance && maintenance.run().unblocked() > 0) {
             return claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), claimDuration);
         }
         return result;

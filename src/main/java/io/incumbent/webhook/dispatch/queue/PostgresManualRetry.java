@@ -31,18 +31,17 @@ class PostgresManualRetry implements ManualRetry {
     private static final String SELECT_STATUS = "SELECT status FROM deliveries WHERE signal = ? AND group_name = ?";
 
     private final ConnectionPool connections;
-    private final InstanceIdentity identity;
+    private final String group;
     private final LocalWakeup wakeup;
 
     PostgresManualRetry(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
         this.connections = connections;
-        this.identity = identity;
+        this.group = identity.group();
         this.wakeup = wakeup;
     }
 
     @Override
     public RetryResult retry(UUID signal, String requestedBy) throws SQLException {
-        var group = identity.group();
         var update = RETRY_LISTED
                 .with("group_name", group)
                 .with("signals", new UUID[] {signal})
@@ -84,7 +83,7 @@ class PostgresManualRetry implements ManualRetry {
 
     private SqlStatement withSelection(SqlStatement statement, Selection selection) {
         return statement
-                .with("group_name", identity.group())
+                .with("group_name", group)
                 .with("status", selection.status().name())
                 .with("source", selection.source())
                 .with("error", selection.error())

@@ -20,7 +20,7 @@ public record RequestValues(
         Optional<JsonValue> body,
         FormData form) {
 
-    /** A longer field counts as missing. Signatures, IDs and challenges are copied and escaped several times. */
+    /** A longer field counts as missing. This limits memory use, since values are copied and escaped several times. */
     private static final int MAX_FIELD_LENGTH = 65_536;
 
     /**

@@ -79,8 +79,8 @@ public class SignalWriter {
         try {
             var toStore = new ArrayList<PendingSignal>(batch.size());
             for (var pending : batch) {
-                // Skip requests that have timed out, because their senders will retry. Signals that any instance may
-                // store are kept, since their senders may never retry.
+                // Skip a request that has timed out, because its sender will retry. Completing it only releases it.
+                // A signal that a standby may store is kept, since its sender may never retry.
                 if (pending.completion().isDone() && !pending.row().signal().standbyMayStore()) {
                     pending.completion().complete(new IntakeResult.Unavailable());
                 } else {
@@ -96,8 +96,7 @@ public class SignalWriter {
     }
 
     /**
-     * Stores a batch. It first tries a plain insert, which takes one round trip and succeeds for new signals, and then
-     * deduplicates the rest.
+     * First tries a plain insert, which takes one round trip and succeeds for new signals, then deduplicates the rest.
      *
      * @return false if the database was unavailable
      */
@@ -153,7 +152,7 @@ public class SignalWriter {
 
     /**
      * Stores the new signals and resolves duplicates and conflicts. If this instance is no longer the leader, it stores
-     * only the signals that do not require a term and rejects the others. During a handover, no signal requires a term.
+     * only the signals that a standby may store, without the fence.
      */
     private void storeWithDeduplication(List<PendingSignal> batch) throws SQLException {
         var storable = batch;
@@ -185,7 +184,7 @@ public class SignalWriter {
         }
     }
 
-    /** Rejects the signals that only the leader may store, and returns the others. */
+    /** Returns the signals that were not rejected. Under the retry policy, a handover rejects none. */
     private List<PendingSignal> rejectSignalsThatNeedLeader(List<PendingSignal> batch) {
         boolean storesAll = signalsConfig.standbyPolicy() == StandbyPolicy.RETRY && leadership.isHandingOver();
         var storable = new ArrayList<PendingSignal>();
@@ -224,9 +223,8 @@ public class SignalWriter {
     }
 
     /**
-     * Handles a failed write. Usually nothing was stored, but the outcome of a commit can be unknown.
-     *
-     * @return false if the database was unavailable
+     * Bisects the batch if PostgreSQL certainly rejected its data. Otherwise, responds that the database is unavailable
+     * and returns false. The signals may then have been stored, because the outcome of a commit can be unknown.
      */
     private boolean handleFailure(List<PendingSignal> batch, Exception error) {
         var cause = error instanceof FenceException ? error.getCause() : error;
