@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Relays one request and its response. {@link Exchanges} decides when and where to {@link #send} it. The two bodies are
  * relayed independently, because a server may respond before it has read the request body (the <em>upload</em>).
+ *
+ * <p>If the next hop is the leader's proxy, it either <em>accepts</em> the request by passing it to its application,
+ * and announces that with HTTP 100 if there is a body, or it <em>returns</em> the request so that it can be sent again.
  */
 final class Exchange {
 
@@ -70,7 +73,6 @@ final class Exchange {
         connection.advance();
     }
 
-    /** The request has been passed to an application. */
     private void onAccepted() {
         request.discardHead();
         if (upload == Upload.HELD) {
@@ -173,9 +175,9 @@ final class Exchange {
     }
 
     /**
-     * A server may close a keep-alive connection while a request is on its way. The client's connection has then been
-     * reused too, so closing it makes the client retry (RFC 9112, 9.3.1), as it would without a proxy. Other requests
-     * get HTTP 502, because browsers retry even a POST after such a close.
+     * A server may close a reused connection while a request is on its way. If the request is safe to repeat, close the
+     * client's connection, which has been reused too, so that the client retries (RFC 9112, 9.3.1) as it would without
+     * a proxy. Other requests get HTTP 502, because browsers retry even a POST after such a close.
      */
     private void onClosedWithoutResponse(Upstream from) {
         if (from.isSilentSinceReuse() && request.isSafeToRepeat()) {
@@ -210,8 +212,8 @@ final class Exchange {
     }
 
     /**
-     * Some applications mistakenly send a body after the response to HEAD. Some servers, such as uvicorn, close the
-     * connection shortly after they have reported an exception, without announcing it.
+     * A connection is not reused after HEAD, because some applications mistakenly send a body. Nor is it reused after
+     * an application's HTTP 5xx, because some servers, such as uvicorn, then close it without announcing that.
      */
     private boolean allowsReuse(HttpResponse head, Route route) {
         boolean applicationFailed =
@@ -255,7 +257,7 @@ final class Exchange {
         boolean canSendAgain = upload == Upload.HELD || !request.hasBody();
         if (canSendAgain) {
             exchanges.onReturned(this);
-        } else {
+        } else { // An HTTP 100 has started the upload, but the leader's proxy sends none before it returns a request.
             fail(Rejection.LEADER_UNREACHABLE, "an intermediary between the proxies responded with HTTP 100");
         }
     }

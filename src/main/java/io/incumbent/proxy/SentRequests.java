@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tracks the requests that may have reached an application, and ends them when its term is over. */
+/** Tracks the requests that may have reached an application, and ends them when their route's term is over. */
 final class SentRequests {
 
-    /** How long a response may still take, so that a client learns the outcome of work that has already been done. */
+    /** How long a response may take after the term has ended, so that the client learns the outcome of its work. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
 
     /** How long an application has to react to an Expect header. HTTP/1.0 servers never do. */
@@ -29,7 +29,7 @@ final class SentRequests {
 
     private final Routes routes;
     private final Map<Exchange, Sent> sent = new HashMap<>();
-    private final Map<Exchange, Deadline> expiring = new HashMap<>();
+    private final Map<Exchange, Deadline> graceEnds = new HashMap<>();
 
     SentRequests(Routes routes) {
         this.routes = routes;
@@ -41,11 +41,11 @@ final class SentRequests {
 
     /** Returns the route on which the request was sent, if any. */
     Optional<Route> remove(Exchange exchange) {
-        expiring.remove(exchange);
+        graceEnds.remove(exchange);
         return Optional.ofNullable(sent.remove(exchange)).map(Sent::route);
     }
 
-    /** Returns the requests that this instance's application is working on, except streams and abandoned ones. */
+    /** Returns the local application's open requests, except streams and idle ones whose client may have left. */
     List<Sent> inProgress(long now) {
         return sent.values().stream()
                 .filter(it -> it.route() instanceof Route.Local)
@@ -80,11 +80,12 @@ final class SentRequests {
                 && !stream
                 && !exchange.connection().channel().isWritable();
         if (exchange.isAnswered() || !routes.isOver(route) || onlyClientIsLate) {
-            expiring.remove(exchange);
+            graceEnds.remove(exchange);
             return false;
         }
         return stream
-                || expiring.computeIfAbsent(exchange, _ -> Deadline.after(GRACE_PERIOD, now))
+                || graceEnds
+                        .computeIfAbsent(exchange, _ -> Deadline.after(GRACE_PERIOD, now))
                         .hasPassed(now);
     }
 }

@@ -73,7 +73,8 @@ class BearerIdentityProvider implements IdentityProvider<BearerRequest> {
         addGrants(Role.OPERATOR, access.operatorsFile(), access.operators());
         addGrants(Role.WORKER, access.workersFile(), access.workers());
 
-        // Bearer authentication needs a source of tokens. If there is no other, BearerTokens.of rejects the empty list.
+        // Bearer authentication needs at least one source of tokens. If there is none, the empty list is passed to
+        // BearerTokens.of on purpose, so that it throws the configuration error.
         boolean hasOtherSource = jwtVerifier.isPresent()
                 || Stream.of(access.operatorsFile(), access.workersFile(), access.viewersFile())
                         .anyMatch(Optional::isPresent);

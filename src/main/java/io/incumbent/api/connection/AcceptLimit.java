@@ -55,7 +55,7 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
         this.evictions = registry.counter("incumbent.http.connections.refused", "port", portName);
     }
 
-    /** Returns whether more than 75% of the allowed connections are open, in which case idle ones are closed. */
+    /** Returns whether more than 75% of the allowed connections are open. OpenConnection then closes idle ones. */
     synchronized boolean isNearLimit() {
         return openChannels.size() > maxConnections / 4 * 3;
     }

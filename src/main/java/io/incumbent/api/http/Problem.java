@@ -35,7 +35,21 @@ public record Problem(
      * because it exposes class names.
      */
     public static Problem of(int status) {
-        return of(status, defaultDetail(status));
+        var detail =
+                switch (status) {
+                    case 400 -> "The request is malformed.";
+                    case 404 -> "No endpoint exists at this path. See /q/openapi for the available endpoints.";
+                    case 405 ->
+                        "This endpoint does not support the request method."
+                                + " The Allow header lists the supported methods.";
+                    case 406 -> "None of the media types in the Accept header is supported. Use application/json.";
+                    case 413 -> "The request body is too large.";
+                    case 414 -> "The request URI is too long.";
+                    case 415 -> "The media type of the request body is not supported. Use application/json.";
+                    case 431 -> "The request headers are too large.";
+                    default -> "The request was rejected.";
+                };
+        return of(status, detail);
     }
 
     public static Problem of(int status, String detail) {
@@ -66,12 +80,12 @@ public record Problem(
     }
 
     private static Problem invalidInput(String detail, String parameter, String expected, Optional<String> value) {
-        var members = new HashMap<>(Map.of("parameter", parameter, "expected", expected));
-        value.ifPresent(received -> members.put("value", received));
-        return of(400, "bad-parameter", detail).withExtensions(members);
+        var fields = new HashMap<>(Map.of("parameter", parameter, "expected", expected));
+        value.ifPresent(received -> fields.put("value", received));
+        return of(400, "bad-parameter", detail).withExtensions(fields);
     }
 
-    /** Returns the problem for a field in a request body whose value is invalid, or missing if it is empty. */
+    /** Returns the problem for an invalid field in a request body. An empty value means that the field is missing. */
     static Problem badField(String field, String expected, Optional<String> value) {
         var received = value.map("'%s'"::formatted).orElse("missing");
         var detail =
@@ -107,21 +121,6 @@ public record Problem(
     public static Problem overloaded() {
         var detail = "This instance is handling too many requests. The request was not processed; retry later.";
         return of(503, "overloaded", detail).withRetryAfter(OVERLOAD_RETRY_SECONDS);
-    }
-
-    private static String defaultDetail(int status) {
-        return switch (status) {
-            case 400 -> "The request is malformed.";
-            case 404 -> "No endpoint exists at this path. See /q/openapi for the available endpoints.";
-            case 405 ->
-                "This endpoint does not support the request method. The Allow header lists the supported methods.";
-            case 406 -> "None of the media types in the Accept header is supported. Use application/json.";
-            case 413 -> "The request body is too large.";
-            case 414 -> "The request URI is too long.";
-            case 415 -> "The media type of the request body is not supported. Use application/json.";
-            case 431 -> "The request headers are too large.";
-            default -> "The request was rejected.";
-        };
     }
 
     public String toJson() {

@@ -22,7 +22,7 @@ final class SchemaChecks {
     private static final String SCHEMA = "postgresql.schema";
     private static final String PRIVILEGES = "postgresql.privileges";
 
-    /** Stands for the ID of a database that has no tables yet. No lease contains it. */
+    /** A lease contains the ID of its database. A database without tables gets this ID, which matches no lease. */
     private static final String NO_DATABASE_ID = "";
 
     private final CheckSession session;

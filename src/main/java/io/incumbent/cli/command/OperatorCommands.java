@@ -26,8 +26,8 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
         return switch (invocation.command()) {
             case STEP_DOWN -> handOver(OperatorAction.STEP_DOWN, body());
             case TRANSFER -> handOver(OperatorAction.TRANSFER, body().put("to", instance()));
-            case PAUSE -> pauseOrResume(OperatorAction.PAUSE);
-            case RESUME -> pauseOrResume(OperatorAction.RESUME);
+            case PAUSE -> pauseOrResume(OperatorAction.PAUSE, "paused");
+            case RESUME -> pauseOrResume(OperatorAction.RESUME, "resumed");
             case CORDON -> cordonOrUncordon(OperatorAction.CORDON);
             case UNCORDON -> cordonOrUncordon(OperatorAction.UNCORDON);
             default ->
@@ -39,9 +39,9 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
         return execute(action, Optional.empty(), body, InstanceFormatter::leaderSummary);
     }
 
-    private int pauseOrResume(OperatorAction action) {
-        return execute(action, Optional.empty(), body(), result -> "Automatic failover %sd. %s"
-                .formatted(action.code(), leaderSummary(result)));
+    private int pauseOrResume(OperatorAction action, String state) {
+        return execute(action, Optional.empty(), body(), result -> "Automatic failover %s. %s"
+                .formatted(state, leaderSummary(result)));
     }
 
     private int cordonOrUncordon(OperatorAction action) {

@@ -31,8 +31,8 @@ public record HttpResult(int status, String body) {
     }
 
     /**
-     * Returns whether a change may have been made although this response does not confirm it. That applies to a
-     * truncated response, and to every server error unless an instance reports that it did not process the request.
+     * Returns whether a change may have been made although this response does not confirm it. That applies to a success
+     * whose JSON is truncated, and to every server error unless an instance reports that it processed nothing.
      */
     public boolean leavesOutcomeUnknown() {
         if (status == HttpURLConnection.HTTP_UNAVAILABLE && isIncumbentProblem()) {

@@ -23,9 +23,8 @@ import java.util.function.Consumer;
 /**
  * Applies the operator commands that {@link GroupPoller} reads.
  *
- * <p>The pause state that is cached here is used only for reporting. Maintenance mode is enforced by the claim
- * statement, which reads the current state from PostgreSQL. That statement also enforces a cordon, so the cached cordon
- * only keeps this instance from bidding.
+ * <p>Maintenance mode and cordons are enforced by the claim statement, which reads their current state from PostgreSQL.
+ * The cached pause is therefore only used for reporting, and the cached cordon only keeps this instance from bidding.
  */
 public final class CommandHandler {
 
@@ -36,13 +35,15 @@ public final class CommandHandler {
     private final ElectionStores stores;
     private final Handover handover;
 
-    /** The IDs of the commands for the latest term that have been started. Each poll lists them until they end. */
+    /** The step-down commands of {@link #term} that have been started, by ID. Polls list them until they end. */
     private final Set<Long> started = new HashSet<>();
 
-    /** The reason for each rejection in the latest term. PostgreSQL may not have recorded it yet. */
+    /** The reasons for the rejected commands of {@link #term}, by ID. PostgreSQL may not have recorded them yet. */
     private final Map<Long, String> rejections = new ConcurrentHashMap<>();
 
+    /** The term of the latest step-down command. */
     private Term term = Term.NONE;
+
     private volatile Optional<ActiveCommands.Pause> pause = Optional.empty();
 
     public CommandHandler(Eligibility eligibility, Consumer<Event> inbox, ElectionStores stores, Handover handover) {
@@ -76,7 +77,7 @@ public final class CommandHandler {
         if (role instanceof Role.Leader) {
             commands.stepDowns().forEach(command -> execute(command, pollAgain));
         } else if (role instanceof Role.Candidate && !commands.stepDowns().isEmpty()) {
-            // A term is visible to operators as soon as it is claimed, so this instance may still be verifying it.
+            // The command may be for a term that this instance has claimed and is still verifying. Retry as the leader.
             pollAgain.run();
         }
     }
@@ -112,7 +113,7 @@ public final class CommandHandler {
         long id = command.commandId();
         var rejection = rejections.get(id);
         if (rejection != null) {
-            record(id, rejection, () -> {}); // The earlier attempt to record it has failed.
+            record(id, rejection, () -> {}); // The poll still lists the command, so its rejection was not recorded.
         } else if (started.add(id)) {
             if (command.expired()) {
                 reject(id, "the command expired before the leader received it", pollAgain);

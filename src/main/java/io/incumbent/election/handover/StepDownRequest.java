@@ -81,6 +81,7 @@ record StepDownRequest(
         return reason == EndReason.FAILBACK;
     }
 
+    /** Returns whether {@link #sessionEnded} created this request. {@link #failing} uses FAILED too, but unforced. */
     boolean followsEndOfSession() {
         return forced && (reason == EndReason.DETACHED || reason == EndReason.FAILED);
     }

@@ -13,12 +13,12 @@ import java.util.Optional;
 /**
  * Everything that the status is computed from.
  *
- *  @param local the state of the reporting instance, or empty if this process does not take part in the election. It
- *     must be read after the snapshot, because it takes precedence.
+ * @param local the state of the reporting instance, or empty if this process does not take part in the election. It
+ *     takes precedence over the snapshot, so it must be read after the snapshot to be the newer of the two.
  * @param snapshot the term and the instances, or empty if the PostgreSQL primary did not respond
  * @param history the most recent history entries, newest first
  * @param runs the most recent runs of the group's job, newest first. None is newer than the snapshot's term.
- *  @param job the record of the group's job, if it has one
+ * @param job the record of the group's job, if it has one
  * @param claimBlocker the process ID of a PostgreSQL backend that keeps the group from electing a leader
  * @param leaderlessImpact a sentence that describes the consequences of having no leader
  */

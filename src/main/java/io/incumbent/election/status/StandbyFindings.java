@@ -39,7 +39,7 @@ record StandbyFindings(List<InstanceStatus> instances) {
         return Finding.of(available + failover.orElse(""));
     }
 
-    /** Unlike a missing standby, one that cannot use a store is never intentional. */
+    /** Reports standbys that cannot use a store as a problem. Having no standby can be intended, but this is not. */
     Optional<Finding> storeErrors() {
         var sentences = new ArrayList<String>();
         var stores = new TreeSet<String>();
@@ -64,12 +64,13 @@ record StandbyFindings(List<InstanceStatus> instances) {
                 .withRunbook("IncumbentNoTakeover"));
     }
 
+    /** Lists the instances with the latest heartbeats. They are sorted by ID, so that the text stays the same. */
     String describeOtherInstances() {
         var others = instances.stream()
                 .filter(instance -> instance.role() != Role.LEADER && instance.role() != Role.STOPPED)
                 .sorted(comparingDouble(InstanceStatus::secondsSinceHeartbeat))
                 .limit(MAX_LISTED_INSTANCES)
-                .sorted(comparing(InstanceStatus::instance)) // Otherwise, the text would change with every heartbeat.
+                .sorted(comparing(InstanceStatus::instance))
                 .map(instance -> "%s (%s)"
                         .formatted(
                                 InstanceStatus.shortName(instance.instance()),

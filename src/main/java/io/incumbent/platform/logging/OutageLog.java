@@ -124,7 +124,7 @@ public final class OutageLog {
         this.clock = clock;
     }
 
-    /** For a process that shows only warnings, whose log would otherwise end with an outage that is long over. */
+    /** Call this if the process shows only warnings. Its log would otherwise show outages but not their ends. */
     public static void logRecoveriesAsWarnings() {
         recoveryLevel = Level.WARN;
     }
@@ -194,7 +194,7 @@ public final class OutageLog {
     private synchronized void endOutageIfRecovered(String operation) {
         var now = clock.instant();
         failingOperations.remove(operation);
-        failingOperations.values().removeIf(FailureKind::isServiceUnavailable);
+        failingOperations.values().removeIf(FailureKind::isServiceUnavailable); // Any success disproves these.
         if (!failingOperations.isEmpty() && now.isBefore(lastFailureAt.plus(FAILURE_EXPIRY))) {
             return;
         }
@@ -208,6 +208,6 @@ public final class OutageLog {
             loggedKinds.clear();
             unreportedFailures = 0;
         }
-        healthy = loggedKinds.isEmpty();
+        healthy = loggedKinds.isEmpty(); // If the recovery line was rate-limited, the next success tries again.
     }
 }

@@ -31,13 +31,13 @@ public record RegistryTls(VertxCertificateHolder configuration, Vertx vertx) {
     public void applyTo(ClientOptionsBase options) throws IOException {
         var files = files(configuration.config());
         var cache = new FileCache<>(() -> files, this::load);
-        var initial = cache.get();
+        var initialKey = cache.get().key();
         options.setTrustOptions(
                 TrustOptions.wrap(new CurrentTrust(() -> cache.get().trust())));
-        if (initial.key().isPresent()) {
-            var first = initial.key().get();
+        if (initialKey.isPresent()) {
+            var initial = initialKey.get();
             var current =
-                    new ForwardingKeyManager(first, () -> cache.get().key().orElse(first));
+                    new ForwardingKeyManager(initial, () -> cache.get().key().orElse(initial));
             options.setKeyCertOptions(KeyCertOptions.wrap(current));
         }
     }

@@ -4,8 +4,8 @@ import io.incumbent.platform.os.Kernel;
 import java.time.Duration;
 
 /**
- * The time since {@code main} began. The kernel's start time of the process is not used, because it is the start time
- * of a shell that ran other commands before it replaced itself with Incumbent.
+ * The time since {@code main} began. The kernel's start time of the process can be much earlier, because a shell may
+ * run other commands before it replaces itself with Incumbent.
  */
 public final class ProcessAge {
 

@@ -29,7 +29,7 @@ record AuditTrail(String group) {
     record Entry(
             long id, Instant startedAt, long signalCount, boolean finished, TimeRange received, TimeRange completed) {}
 
-    /** Adds a command and returns its ID. If it has a filter, only {@link #recordProgress} finishes it. */
+    /** Adds a command and returns its ID. Without a filter, it is finished. With one, see {@link #recordProgress}. */
     long add(
             Connection connection,
             String action,
@@ -52,7 +52,7 @@ record AuditTrail(String group) {
         return id;
     }
 
-    /** Keeps other bulk operations from beginning, and returns the ID of the one with the same idempotency key. */
+    /** Blocks the start of other bulk operations, then finds an earlier command with the same idempotency key. */
     Optional<Long> lockAndFindByKey(Connection connection, String action, QueueCommand command) throws SQLException {
         LOCK_BEGINNINGS.with("group_name", group).execute(connection);
         return SELECT_BY_KEY
@@ -100,7 +100,7 @@ record AuditTrail(String group) {
                 .queryFirst(connection, row -> row.getLong("id"));
     }
 
-    /** Adds to the number of affected signals. */
+    /** Adds to the number of signals that a command with a filter has affected, and optionally marks it finished. */
     void recordProgress(Connection connection, long id, int count, boolean finished) throws SQLException {
         RECORD_PROGRESS
                 .with("id", id)

@@ -17,10 +17,10 @@ import java.util.Optional;
  */
 final class TenantHolds {
 
-    /** The maximum number of paused tenants, which bounds memory use. Additional tenants are not paused. */
+    /** The maximum number of tenants on hold, which bounds memory use. Additional tenants are not put on hold. */
     static final int MAX_TENANTS = 10_000;
 
-    /** @param name the digest of the value in the body, which can be of any size */
+    /** @param name a digest of the value in the body, because the value itself can be of any size */
     record Tenant(String source, String name) {}
 
     private final Optional<JsonPointer> pointer;
@@ -35,7 +35,7 @@ final class TenantHolds {
     Optional<Tenant> findTenant(ClaimedSignal signal) {
         return pointer.flatMap(tenantPointer ->
                         new StrictJsonReader().tryRead(signal.body().bytes()).flatMap(tenantPointer::find))
-                .map(name -> new Tenant(signal.source(), HexFormat.of().formatHex(name.digest())));
+                .map(value -> new Tenant(signal.source(), HexFormat.of().formatHex(value.digest())));
     }
 
     void hold(Tenant tenant, Duration retryAfter, long now) {
@@ -46,7 +46,7 @@ final class TenantHolds {
 
     /** Returns how long the signal's tenant remains on hold, or zero if the signal may be sent. */
     Duration remainingHold(ClaimedSignal signal, long now) {
-        if (heldCount(now) == 0) {
+        if (heldCount(now) == 0) { // Avoids parsing the body.
             return Duration.ZERO;
         }
         return findTenant(signal)

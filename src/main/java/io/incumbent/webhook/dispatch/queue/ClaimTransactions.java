@@ -58,7 +58,7 @@ class ClaimTransactions {
     private final LowWaterMarks marks;
     private final ClaimMeters meters;
 
-    /** The pauses that the last claim saw. Each claim verifies them, so an outdated value only costs a statement. */
+    /** A cache of the paused sources. If it is outdated, the claim statement returns the current ones instead. */
     private volatile PausedSources lastSeenPauses = PausedSources.NONE;
 
     ClaimTransactions(
@@ -128,7 +128,7 @@ class ClaimTransactions {
         return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, row -> new SignalBody(row.getValue())));
     }
 
-    /** Runs a claim statement, and records the completions before it in the same transaction. */
+    /** Records the completions and then runs the claim, in one transaction. */
     private Optional<List<Claimed>> runAfter(Completions completions, FencedStatement<Claimed> claim)
             throws SQLException {
         if (completions.areRecorded()) {
@@ -148,7 +148,8 @@ class ClaimTransactions {
             if (!SqlStates.isLockTimeout(e)) {
                 throw e;
             }
-            return runRetryingConflicts(claim); // A row is locked. The caller records the completions later.
+            // The row of a completed signal is locked. Claim without the completions, which the caller records later.
+            return runRetryingConflicts(claim);
         }
     }
 
@@ -247,9 +248,9 @@ class ClaimTransactions {
             var extended = handles.query(
                     connection,
                     handles.bindTo(EXTEND_UNLOCKED, identity.group()).with("lease_ms", claimDuration));
-            var others = handles.filter(handle -> !extended.contains(handle));
-            var lost = new HashSet<>(others.list());
-            lost.removeAll(others.query(connection, others.bindTo(SELECT_HELD_CLAIMS, identity.group())));
+            var skipped = handles.filter(handle -> !extended.contains(handle));
+            var lost = new HashSet<>(skipped.list());
+            lost.removeAll(skipped.query(connection, skipped.bindTo(SELECT_HELD_CLAIMS, identity.group())));
             return new Extension(extended, lost);
         });
     }

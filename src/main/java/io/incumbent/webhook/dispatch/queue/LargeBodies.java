@@ -10,9 +10,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the bodies that one claim has left out because of their size. The claim has been committed, so neither the
- * fence nor any row is locked while they travel. On a slow link, that can take longer than the claims last, so they are
- * extended in the meantime. If the read fails, they expire as they do after a lost response.
+ * Reads the bodies that a claim statement has left out because of their size. That statement has committed, so the read
+ * holds neither the fence nor any row lock. On a slow link, the read can outlast the claims on the signals, so they are
+ * extended in the meantime. If the read fails, the claims expire, as they do after a lost response.
  */
 final class LargeBodies {
 
@@ -23,7 +23,7 @@ final class LargeBodies {
     private final Duration claimDuration;
     private volatile long claimsValidFrom;
 
-    /** @param requestedAt when the claim was sent */
+    /** @param requestedAt when the claim statement was sent */
     LargeBodies(ClaimTransactions transactions, Ticker ticker, Duration claimDuration, long requestedAt) {
         this.transactions = transactions;
         this.ticker = ticker;

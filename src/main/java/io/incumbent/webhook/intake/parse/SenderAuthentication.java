@@ -88,7 +88,7 @@ sealed interface SenderAuthentication {
             case AuthMethod.Signature(var verifier, var tolerance) ->
                 new Signature(verifier, tolerance.orElse(defaultTolerance), clock);
             case AuthMethod.Token token -> Token.of(token);
-            // BodyParser verifies a secret in the body.
+            // A secret in the body needs no check here, because BodyParser verifies it later.
             case AuthMethod.InBody _, AuthMethod.None _ -> new None();
         };
     }
@@ -151,7 +151,8 @@ sealed interface SenderAuthentication {
             var values = new ArrayList<>(token.secrets());
             if (token.usesHeader(AUTHORIZATION)) {
                 for (var secret : token.secrets()) {
-                    // The secret can also be the entire header value, including its scheme.
+                    // The secret is either the entire header value, or credentials that still need their scheme.
+                    // Credentials of the form user:password use Basic, and all others use Bearer.
                     values.add(lowercaseScheme(secret));
                     values.add(
                             secret.contains(":")

@@ -47,8 +47,8 @@ final class LenientResponses implements HttpHeadersFactory {
     }
 
     /**
-     * Closes the connection after a response that is chunked and also has a length, because the target may disagree
-     * about where it ends. The only trace of such a response is that the parser removes the length.
+     * If a response is both chunked and has a Content-Length, the target may disagree about where it ends, so the
+     * connection must not be reused. The parser silently removes that header, so the removal adds "Connection: close".
      */
     private static final class ResponseHeaders extends DefaultHttpHeaders {
 
