@@ -24,7 +24,10 @@ import picocli.CommandLine.ParameterException;
 /** Chooses the instance or the database on which a command acts, and runs the command there. */
 record CommandTarget(Invocation invocation) {
 
-    /** Runs the command over HTTP, unless it needs PostgreSQL. */
+    /**
+     * Runs the command over HTTP. Without --url, it needs PostgreSQL in two cases: to verify a local instance that may
+     * use a different database than the settings name, or to take the place of a missing local instance.
+     */
     Action choose() {
         var clients = ApiClient.all(invocation);
         if (invocation.urls().isEmpty()) {
@@ -36,13 +39,13 @@ record CommandTarget(Invocation invocation) {
                 return new Action.VerifyInstance(reportingErrors(this::verifyAndRun));
             }
             if (listener instanceof Listener.Unusable unusable && isNoInstance(unusable) && canUseDatabase()) {
-                return new Action.QueryDatabase(reportingErrors(this::query));
+                return new Action.QueryDatabase(reportingErrors(this::runWithoutInstance));
             }
         }
         return new Action.Exit(runOverHttp(clients));
     }
 
-    /** Next to {@code incumbent run}, the port may be closed, or may belong to another program or another group. */
+    /** {@code incumbent run} need not listen, so the port may be closed, or belong to another program or group. */
     private static boolean isNoInstance(Listener.Unusable listener) {
         return switch (listener.kind()) {
             case NO_RESPONSE, OTHER_GROUP, OTHER_PROGRAM -> true;
@@ -69,14 +72,14 @@ record CommandTarget(Invocation invocation) {
         };
     }
 
-    private int query(ElectionSource database) {
+    private int runWithoutInstance(ElectionSource database) {
         if (invocation.command().group == Command.Group.MANAGE) {
             LocalInstance.requireIndependenceOfWorkingDirectory(database.group());
         }
-        return runThrough(database);
+        return runOnDatabase(database);
     }
 
-    /** Uses the local instance only if it has a heartbeat in the database. In a copy of its database, it has none. */
+    /** Uses the local instance only if its heartbeat shows that it uses this very database, and not a copy. */
     private int verifyAndRun(ElectionSource database) {
         var clients = ApiClient.all(invocation);
         var id = clients.getFirst().leadership().path("instance").asText();
@@ -84,7 +87,7 @@ record CommandTarget(Invocation invocation) {
             return runOverHttp(clients);
         }
         if (canUseDatabase()) {
-            return runThrough(database);
+            return runOnDatabase(database);
         }
         throw new CommandFailure(
                 ExitCode.FAILURE,
@@ -106,7 +109,7 @@ record CommandTarget(Invocation invocation) {
         };
     }
 
-    private int runThrough(ElectionSource database) {
+    private int runOnDatabase(ElectionSource database) {
         if (invocation.command().group == Command.Group.INSPECT) {
             return new InspectCommands(invocation).run(database);
         }

@@ -16,7 +16,7 @@ final class ProxiedResponse {
     private final ProxiedRequest request;
     private final HttpChannel client;
 
-    private boolean continued;
+    private boolean continueSent;
     private boolean started;
     private boolean endless;
     private boolean keepAlive;
@@ -32,7 +32,7 @@ final class ProxiedResponse {
         this.client = client;
     }
 
-    /** Tells the proxy that has forwarded the request to send the body, because the request will not be returned. */
+    /** Tells the proxy that forwarded the request to send the body, now that an application has the request. */
     void sendAccepted() {
         var response = interim();
         response.headers().set(Headers.ACCEPTED, "true");
@@ -42,13 +42,13 @@ final class ProxiedResponse {
     /** Tells the client to send the body, if it is waiting for that. */
     void sendContinue() {
         if (isContinuePending()) {
-            continued = true;
+            continueSent = true;
             client.send(interim());
         }
     }
 
     boolean isContinuePending() {
-        return request.expectsContinue() && !continued && !started;
+        return request.expectsContinue() && !continueSent && !started;
     }
 
     private static HttpResponse interim() {
@@ -62,8 +62,7 @@ final class ProxiedResponse {
         client.switchProtocols();
     }
 
-    /** @param last whether the connection has to be closed after this response */
-    void start(HttpResponse head, boolean last) {
+    void start(HttpResponse head, boolean closeAfterResponse) {
         var headers = head.headers();
         Headers.removeHopByHop(headers);
         boolean hasBody = !request.hasMethod(HttpMethod.HEAD)
@@ -77,9 +76,9 @@ final class ProxiedResponse {
         }
         sentUntilClose = hasBody && !Headers.hasFraming(headers); // The headers are now those for the client.
         if (sentUntilClose) {
-            client.setResetOnClose(true); // An orderly close would mark the end of the body.
+            client.setResetOnClose(true); // After an orderly close, a truncated body would look complete.
         }
-        keepAlive = request.isKeepAlive() && !last && !sentUntilClose;
+        keepAlive = request.isKeepAlive() && !closeAfterResponse && !sentUntilClose;
         if (!keepAlive || request.isHttp10()) {
             headers.set("Connection", keepAlive ? "keep-alive" : "close");
         }
@@ -96,9 +95,9 @@ final class ProxiedResponse {
     }
 
     /**
-     * Ends a body whose sender has closed the connection, or has violated the framing.
+     * Ends the body after the next hop has closed the connection, or has violated the framing.
      *
-     * @param orderly whether the sender has closed the connection on purpose
+     * @param orderly whether the next hop has closed the connection on purpose
      * @return false if only a reset can tell the client that the body is truncated
      */
     boolean tryEndAtClose(boolean orderly) {
@@ -110,7 +109,7 @@ final class ProxiedResponse {
         return !sentUntilClose;
     }
 
-    /** Marks the end of a complete response while the client is still sending. */
+    /** The response is complete, but the client is still sending. A half-close ends a body that has no framing. */
     void endBeforeUpload() {
         if (sentUntilClose) {
             client.shutDownOutput();

@@ -14,7 +14,10 @@ import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.postgresql.jdbc.SslMode;
 
-/** Checks the PostgreSQL server and the connection to it. */
+/**
+ * Checks the PostgreSQL server and the connection to it. {@code FOR KEY SHARE} locks nothing here. It keeps a pooler
+ * such as Pgpool-II from sending a query to a standby.
+ */
 final class ServerChecks {
 
     private static final int MIN_MAJOR_VERSION = 15;
@@ -54,8 +57,8 @@ final class ServerChecks {
                     "The server is a standby.",
                     "Set incumbent.database.url to the primary, or list all hosts in it.");
         }
-        var isReadOnly = "SELECT current_setting('transaction_read_only')::boolean FOR KEY SHARE";
-        return Sql.queryOne(connection, isReadOnly, row -> row.getBoolean(1))
+        var readOnlyQuery = "SELECT current_setting('transaction_read_only')::boolean FOR KEY SHARE";
+        return Sql.queryOne(connection, readOnlyQuery, row -> row.getBoolean(1))
                 ? Result.failed(
                         name,
                         "Transactions are read-only.",
@@ -67,7 +70,7 @@ final class ServerChecks {
         // LoginDriver puts the TLS settings that are in effect into the URL.
         var properties =
                 Objects.requireNonNull(Driver.parseURL(connection.getMetaData().getURL(), null));
-        // Behind a pooler, this view describes the pooler's own connection.
+        // Behind a pooler, pg_stat_ssl describes the pooler's own connection.
         var query = "SELECT EXISTS (SELECT FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND ssl)";
         return tls(properties, !pooled && Sql.queryOne(connection, query, row -> row.getBoolean(1)));
     }

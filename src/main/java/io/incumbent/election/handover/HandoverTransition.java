@@ -96,17 +96,7 @@ final class HandoverTransition {
             case Phase.AwaitingStop _
             when draft.requests.size() > 1 || draft.leadership().isEmpty() ->
                 abandonFailback("another request to step down takes precedence");
-            case Phase.AwaitingReply awaiting
-            when !draft.holds(awaiting.request().term()) -> {
-                if (awaiting.isDrained()) {
-                    onTermEnded();
-                } else {
-                    successors.endSearchWithoutSuccessor(awaiting.search());
-                }
-            }
-            case Phase.AwaitingReply awaiting
-            when draft.skipsWaits() && !awaiting.isDrained() -> successors.endSearchWithoutSuccessor(awaiting.search());
-            case Phase.AwaitingReply awaiting when due -> successors.onReplyOverdue(awaiting);
+            case Phase.AwaitingReply awaiting -> awaitReply(awaiting, due);
             case Phase.AwaitingRouting awaiting
             when !draft.holds(awaiting.nomination().term()) -> onTermEnded();
             case Phase.AwaitingRouting awaiting
@@ -121,12 +111,24 @@ final class HandoverTransition {
                 draft.requests.clear();
             }
             case Phase.Idle _, Phase.Delaying _, Phase.Querying _, Phase.AwaitingStandby _, Phase.Draining _ -> {}
-            case Phase.AwaitingStop _, Phase.AwaitingReply _, Phase.AwaitingRouting _, Phase.SteppingDown _ -> {}
+            case Phase.AwaitingStop _, Phase.AwaitingRouting _, Phase.SteppingDown _ -> {}
             case Phase.Leaving _, Phase.WritingHeartbeat _ -> {}
         }
     }
 
-    /** The session has already been told to stop. Resuming the work lets it start again once it has stopped. */
+    /** Waits for the successor to prepare, or to accept after the drain. Only the first of these can be skipped. */
+    private void awaitReply(Phase.AwaitingReply awaiting, boolean due) {
+        boolean termEnded = !draft.holds(awaiting.request().term());
+        if (!awaiting.isDrained() && (termEnded || draft.skipsWaits())) {
+            successors.endSearchWithoutSuccessor(awaiting.search());
+        } else if (termEnded) {
+            onTermEnded();
+        } else if (due) {
+            successors.onReplyOverdue(awaiting);
+        }
+    }
+
+    /** The drain has already told the session to stop. Resuming the work lets it start again once it has stopped. */
     private void abandonFailback(String reason) {
         draft.emit(new HandoverCommand.ResumeWork());
         draft.finish(reason);
@@ -175,7 +177,7 @@ final class HandoverTransition {
         }
     }
 
-    /** Hands over if this instance has been elected, and drains the work once it no longer expects to be. */
+    /** An instance that is shutting down may still be elected. If it is, it hands over. If not, it only drains. */
     private void awaitElection(Phase.AwaitingElection awaiting) {
         boolean bidding = draft.role instanceof Role.Candidate
                 && draft.role.knownLeader(now).isEmpty();
@@ -224,13 +226,16 @@ final class HandoverTransition {
         }
     }
 
-    /** Unless the process is shutting down, the work is resumed so that it can run in a later term. */
+    /**
+     * Continues after the term has ended, or after the wait for its end has timed out. Unless the process is shutting
+     * down, the work is resumed so that it can run in a later term.
+     */
     private void onTermEnded() {
         if (draft.request().isShutdown()) {
             leave();
         } else {
             draft.emit(new HandoverCommand.ResumeWork());
-            draft.finish("the term did not end in time");
+            draft.finish(/* reasonIfStillLeader= */ "the term did not end in time");
         }
     }
 

@@ -21,10 +21,10 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
     private static final SqlStatement SAVE_CRASHES = SqlStatement.load(FILE, "save_crashes");
     private static final SqlStatement DELETE_OLD = SqlStatement.load(FILE, "delete_old");
 
-    /** The value that the statements store as NULL. */
+    /** Stands for a missing number in a parameter. The statements store it as NULL. */
     private static final int ABSENT = -1;
 
-    /** Saves the new failures of this instance. A claim never includes this write, so it cannot prevent an election. */
+    /** Saves this instance's new failures. This is never part of a claim, so an error here cannot block an election. */
     void save(Connection connection) throws SQLException {
         for (var unsaved : backoff.unsaved()) {
             var run = unsaved.run();

@@ -62,7 +62,7 @@ public final class PostgresSubscription implements NotificationSubscription {
         if (subscription.isEmpty()) {
             subscription = Optional.of(listener.subscribe(lease.channel(), new Subscriber()));
         } else if (listening) {
-            // Otherwise, the next poll would repeat the messages that have arrived on the channel.
+            // Forget the last poll, so that a later poll does not repeat the messages that the channel has delivered.
             lastPoll = Optional.empty();
         } else if (pollInProgress.compareAndSet(false, true)) {
             stores.submit(CallKind.LEASE_READ, lease::readNotifications, this::onPolled);

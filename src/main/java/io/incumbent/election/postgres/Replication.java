@@ -9,7 +9,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * How the PostgreSQL primary replicates.
+ * How the PostgreSQL primary replicates. In the queries, {@code FOR KEY SHARE} and the dummy table {@code route} lock
+ * nothing. They keep a pooler such as Pgpool-II from sending a query to a standby.
  *
  * @param standbyNames the value of {@code synchronous_standby_names}
  */
@@ -18,7 +19,7 @@ public record Replication(String standbyNames, List<Client> clients) {
     private static final String SELECT_STANDBY_NAMES =
             "SELECT current_setting('synchronous_standby_names') FOR KEY SHARE";
 
-    /** Only a logical replication client is connected to a database. The state requires pg_read_all_stats. */
+    /** Only logical replication clients have a database ({@code datid}). The state requires pg_read_all_stats. */
     private static final String SELECT_CLIENTS = """
             SELECT r.application_name, r.state,
                    a.datid IS NULL AND r.application_name NOT IN ('pg_basebackup', 'pg_receivewal') AS is_standby

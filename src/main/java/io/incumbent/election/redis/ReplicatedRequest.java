@@ -15,6 +15,9 @@ import java.util.Optional;
 /**
  * Runs the script that requests consent, and finds out how many replicas have the grant that the script has seen.
  * Replication preserves the order of writes, so a replica that has the script's write also has that grant.
+ *
+ * <p>The replicas are counted in two ways, because Redis may deny either: with {@code WAIT}, and by the replication
+ * offsets that the script reads from {@code INFO}. The higher count applies.
  */
 final class ReplicatedRequest {
 
@@ -23,7 +26,7 @@ final class ReplicatedRequest {
     private static final int LEASE_PTTL = 4;
     private static final int REPLICATION = 5;
 
-    /** Each wait occupies a connection, and the leader repeats its request four times per second. */
+    /** WAIT is kept short, because it occupies a connection and the leader sends four requests per second. */
     private static final long MAX_WAIT_MILLIS = 1_000;
 
     private final Redis redis;
@@ -66,10 +69,9 @@ final class ReplicatedRequest {
                 .atMost(timeout);
     }
 
-    /** Returns whether WAIT has already failed for this request, and the offsets can replace it. */
+    /** Returns whether WAIT has already failed for this request, and there is a target offset to count by instead. */
     private synchronized boolean skipsWait(ConsentRequest request) {
-        boolean reportsOffsets = target.isPresent();
-        return reportsOffsets
+        return target.isPresent()
                 && waitFailedFor
                         .filter(failed -> failed.bid().equals(request.bid()) && failed.number() == request.number())
                         .isPresent();

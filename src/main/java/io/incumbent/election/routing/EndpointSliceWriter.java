@@ -27,7 +27,7 @@ final class EndpointSliceWriter implements RoutingWriter {
 
     private static final Log LOG = Log.of(EndpointSliceWriter.class);
 
-    private static final Duration READ_BACK_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(3);
 
     private final ApiServer api;
     private final Leadership leadership;
@@ -53,9 +53,9 @@ final class EndpointSliceWriter implements RoutingWriter {
     @Override
     public void prepareAsStandby() throws ApiException, InterruptedException {
         for (var slice : slices) {
-            var changed = api.get(Resource.ENDPOINT_SLICES, slice.name()).flatMap(slice::withOwner);
-            if (changed.isPresent()) {
-                api.update(Resource.ENDPOINT_SLICES, slice.name(), changed.get());
+            var withThisOwner = api.get(Resource.ENDPOINT_SLICES, slice.name()).flatMap(slice::withOwner);
+            if (withThisOwner.isPresent()) {
+                api.update(Resource.ENDPOINT_SLICES, slice.name(), withThisOwner.get());
             }
         }
     }
@@ -86,10 +86,10 @@ final class EndpointSliceWriter implements RoutingWriter {
             return;
         }
         var existingTerm = LogText.quoted(LeaderSlice.termAnnotation(existing));
-        boolean isSameOrEarlierTerm = LeaderSlice.termOf(existing)
-                .filter(sliceTerm -> !sliceTerm.isGreaterThan(term))
-                .isPresent();
-        if (!isSameOrEarlierTerm && !confirmTerm(term)) {
+        boolean hasHigherOrUnknownTerm = LeaderSlice.termOf(existing)
+                .map(found -> found.isGreaterThan(term))
+                .orElse(true);
+        if (hasHigherOrUnknownTerm && !confirmTerm(term)) {
             throw new ApiException(
                     KubernetesFailure.TERM_UNCONFIRMED,
                     "EndpointSlice " + slice.name() + " was written in term " + existingTerm
@@ -97,7 +97,7 @@ final class EndpointSliceWriter implements RoutingWriter {
         }
         if (leadership.isLeaderFor(term)) {
             api.update(Resource.ENDPOINT_SLICES, slice.name(), updated.get());
-            if (!isSameOrEarlierTerm) {
+            if (hasHigherOrUnknownTerm) {
                 LOG.warn(LogMessage.of("replaced an EndpointSlice that was written in a term that no instance holds")
                         .with("slice", slice.name())
                         .with("found", existingTerm)
@@ -112,7 +112,7 @@ final class EndpointSliceWriter implements RoutingWriter {
             return leadership
                     .confirm(term)
                     .toCompletableFuture()
-                    .get(READ_BACK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(CONFIRM_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException _) {
             return false;
         }

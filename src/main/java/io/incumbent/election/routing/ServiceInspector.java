@@ -36,7 +36,7 @@ record ServiceInspector(
         boolean requiresLeaderLabel =
                 selector.path(PodLabelWriter.LABEL).asText().equals(PodLabelWriter.LEADER);
         if (requiresLeaderLabel) {
-            if (isLeader) { // On a standby, the other pod could be the leader.
+            if (isLeader) { // Only the leader knows that any other pod behind the Service is not the leader.
                 slicesWithOtherPods().forEach(slice -> problems.add(strayEndpoint(slice)));
             }
         } else if (mode == Mode.LABEL) {

@@ -36,7 +36,7 @@ record SlicePort(String name, int number, String protocol) {
                 .filter(name -> !name.isEmpty())
                 .distinct()
                 .count();
-        if (ports.size() > 1 && uniqueNames < ports.size()) {
+        if (ports.size() > 1 && uniqueNames < ports.size()) { // A single port needs no name.
             throw new ConfigurationException(key + " is " + LogText.quoted(String.join(",", entries))
                     + ": each port needs a unique name, for example http=8081,dns=53/UDP");
         }

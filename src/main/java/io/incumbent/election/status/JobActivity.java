@@ -36,12 +36,12 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
             return false;
         }
         var row = term.get();
-        // The history is newer than the snapshot, so the gap after the snapshot's term may already have ended.
+        // The history is newer than the snapshot, so the idle gap after the snapshot's term may already have ended.
         boolean hasIdleGap = evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == row.term());
         return hasIdleGap && !needsLeader(row, evidence.snapshot().orElseThrow(), evidence.local());
     }
 
-    /** Old runs alone do not make a job, because the group may now be used for something else. */
+    /** Returns empty if the group has no job. Old runs alone do not count, because it may now have another use. */
     Optional<JobStatus> status() {
         if (evidence.job().isEmpty() && !isIdle() && !isRunning()) {
             return Optional.empty();
@@ -50,10 +50,7 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
         return evidence.snapshot().map(snapshot -> JobStatus.of(job, evidence.runs(), snapshot.now()));
     }
 
-    /**
-     * Returns whether an instance is failing to become or remain the leader. That is an outage even if the
-     * latest term belonged to a job.
-     */
+    /** Returns whether an instance is failing to become or remain the leader, which is an outage even for a job. */
     static boolean needsLeader(TermRow term, GroupSnapshot snapshot, Optional<LeadershipState> local) {
         var roles = new Roles(snapshot, local);
         return Blocker.current(Optional.of(term), local).isPresent()
@@ -108,7 +105,7 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
             return List.of();
         }
         var findings = new ArrayList<Finding>();
-        // A group without a leader already names its blocker. An idle group's blocker would stop the next run.
+        // A claim blocker is reported elsewhere only as the cause of an outage, but it would also stop the next run.
         if (isIdle() && evidence.claimBlocker().isPresent()) {
             var blocker = LockHolder.diagnosis(evidence.claimBlocker().get());
             findings.add(Finding.of(blocker.problem()).withAction(blocker.fix()));

@@ -38,7 +38,8 @@ public interface StoreCalls {
 
     /**
      * The kind of operation. Failures are tracked by kind because a store may serve reads while it rejects writes, or
-     * accept releases while it rejects grants. {@link #implies} depends on the declaration order of the constants.
+     * accept releases while it rejects grants. For the lease and for the term, the constants are a read, a write other
+     * than a grant, and a grant. {@link #implies} depends on this declaration order.
      */
     enum CallKind {
         LEASE_READ(Target.LEASE),

@@ -8,8 +8,8 @@ import org.jboss.logmanager.handlers.ConsoleHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the console handler use the streams of {@link ConsoleOutput}. It stores the standard streams when its class is
- * initialized, which happens during the build of a native image.
+ * Makes the console handler use the streams that {@link ConsoleOutput} installs at startup. The handler would otherwise
+ * keep the standard streams that it stored when its class was initialized, during the build of the native image.
  */
 @TargetClass(ConsoleHandler.class)
 @SuppressWarnings("unused") // ConsoleHandler reads the fields, and the native image calls the accessors instead.

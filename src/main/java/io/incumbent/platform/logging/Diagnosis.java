@@ -53,7 +53,7 @@ public record Diagnosis(
         return new Diagnosis(problem, retrying, fix, newDetails, publicDetails);
     }
 
-    /** Returns a copy whose details only operators may see. The public text ends with the replacement instead. */
+    /** Returns a copy whose {@link #publicText} hides the details, and ends with the replacement instead. */
     public Diagnosis withPublicDetails(String replacement) {
         return new Diagnosis(problem, retrying, fix, details, Optional.of(replacement));
     }

@@ -16,7 +16,7 @@ public final class ProcessTitle {
 
     private ProcessTitle() {}
 
-    /** Erases the end of the command line, if the kernel allows it. The arguments hold one raw byte per character. */
+    /** Zeroes the given arguments if the command line ends with them. They hold one raw byte per character. */
     public static void erase(List<String> lastArguments) {
         var expected = (String.join("\0", lastArguments) + "\0").getBytes(StandardCharsets.ISO_8859_1);
         try (var memory = new RandomAccessFile("/proc/self/mem", "rw")) {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Performs an HTTP probe by the kubelet's rules, so that it passes whenever it has passed without Incumbent. Any status
+ * Performs an HTTP probe by the kubelet's rules, so that it passes whenever the kubelet's own probe would. Any status
  * from 200 to 399 is a success, and redirects are followed only on the same host.
  */
 final class HttpGetProbe implements Probe {
@@ -34,7 +34,7 @@ final class HttpGetProbe implements Probe {
         setDefault("Accept", "*/*");
     }
 
-    /** An empty value removes the header. */
+    /** Adds a header unless the probe configures it. A probe that configures an empty value sends no such header. */
     private void setDefault(String name, String value) {
         if (!headers.contains(name)) {
             headers.set(name, value);
@@ -48,12 +48,12 @@ final class HttpGetProbe implements Probe {
         return client.checkHttp(requests -> request(requests, url, 1));
     }
 
-    private Future<Result> request(ProbeClient.Requests requests, URI target, int number) {
+    private Future<Result> request(ProbeClient.Requests requests, URI target, int requestCount) {
         return requests.get(target, headers).compose(response -> {
             var next = redirectOnSameHost(target, response);
             if (next.isPresent()) {
-                return number < ProbeClient.MAX_REQUESTS
-                        ? request(requests, next.get(), number + 1)
+                return requestCount < ProbeClient.MAX_REQUESTS
+                        ? request(requests, next.get(), requestCount + 1)
                         : Future.succeededFuture(new Failed("too many redirects"));
             }
             int status = response.statusCode();

@@ -24,7 +24,7 @@ public final class DiscardedInput {
         printer = Thread.ofPlatform().name("program-input-notice").daemon().unstarted(() -> notices.accept(message));
         watcher = Thread.ofPlatform().name("program-input").daemon().unstarted(() -> {
             if (input.awaitData()) {
-                report();
+                printOnce();
             }
         });
     }
@@ -36,17 +36,17 @@ public final class DiscardedInput {
         }
     }
 
-    /** Waits for the line if it is due, because this process may be about to exit. */
+    /** Call this before the process may exit. It prints the line if data has arrived or a producer is running. */
     public void flush() throws InterruptedException {
         if (watcher.isAlive() && (input.hasProducer() || input.hasData())) {
-            report();
+            printOnce();
         }
         if (printer.isAlive()) {
             var _ = printer.join(PRINT_TIMEOUT);
         }
     }
 
-    private synchronized void report() {
+    private synchronized void printOnce() {
         if (printer.getState() == Thread.State.NEW) {
             printer.start();
         }

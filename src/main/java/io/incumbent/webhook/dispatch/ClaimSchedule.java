@@ -42,8 +42,8 @@ final class ClaimSchedule {
     private long wakeups;
 
     /**
-     * The wakeups that need no further claim. A claim that returns fewer signals than it requested has taken all that
-     * were due, so it handles every wakeup from before its start.
+     * The wakeups that need no further claim. A claim that returns fewer signals than it requested handles every wakeup
+     * from before its start. It has left no due signals behind, except retries, which {@link #moreRetriesDue} tracks.
      */
     private long handledWakeups;
 
@@ -52,7 +52,7 @@ final class ClaimSchedule {
     private int reservedSlots;
     private int reservedRetries;
     private boolean moreRetriesDue;
-    private boolean newestFirst;
+    private boolean probesNewest;
     private int consecutiveFailures;
     private Deadline nextPoll;
     private Deadline backoffDeadline;
@@ -120,14 +120,14 @@ final class ClaimSchedule {
     synchronized Optional<PlannedClaim> next(Capacity capacity, long now) {
         int max = Math.min(batchSize, capacity.total() - reservedSlots);
         int maxRetries = availableRetrySlots(capacity);
-        boolean hasCapacity = max > 0 && lingerDeadline(max).hasPassed(now);
-        boolean mayStart = activeClaims < (lastClaimFull ? parallelClaims : 1) && backoffDeadline.hasPassed(now);
-        if (!hasCapacity || !mayStart || !shouldClaim(maxRetries, now)) {
+        boolean hasWaited = lingerDeadline(max).hasPassed(now) && backoffDeadline.hasPassed(now);
+        int maxActiveClaims = lastClaimFull ? parallelClaims : 1;
+        if (max <= 0 || !hasWaited || activeClaims >= maxActiveClaims || !shouldClaim(maxRetries, now)) {
             return Optional.empty();
         }
 
         if (isPollOrWakeupDue(now)) {
-            wakeups++; // The timers are reset, so keep claiming on their behalf until a claim is not full.
+            wakeups++; // An expired timer counts as a wakeup, so claiming continues until a claim is not full.
             nextWakeup = Optional.empty();
         }
         nextPoll = Deadline.after(pollInterval, now);
@@ -163,8 +163,8 @@ final class ClaimSchedule {
      */
     private ClaimRequest probeRequest(int max, int maxRetries) {
         int probes = (max + 1) / 2;
-        newestFirst = !newestFirst;
-        return new ClaimRequest(probes, Math.min((maxRetries + 1) / 2, probes), /* retryShare= */ 0, newestFirst);
+        probesNewest = !probesNewest;
+        return new ClaimRequest(probes, Math.min((maxRetries + 1) / 2, probes), /* retryShare= */ 0, probesNewest);
     }
 
     private boolean shouldClaim(int retrySlots, long now) {

@@ -17,9 +17,9 @@ import org.postgresql.PGConnection;
  * Applies the session settings of a pool once, when a connection is opened. Statements must not change these settings,
  * because restoring them between uses would cost a round trip each time.
  *
- * <p>Behind a connection pooler, clients share sessions, so this class leaves named prepared statements off and uses
- * {@link TransactionTimeouts} instead. The SQL detects a pooler in the same way as {@link PoolerCheck}. The settings
- * are not sent in the startup packet, because PgBouncer would reject them.
+ * <p>Behind a connection pooler, clients share sessions. There, {@link TransactionTimeouts} replaces the session
+ * settings, and named prepared statements stay off. The SQL detects a pooler in the same way as {@link PoolerCheck}.
+ * The settings are not sent in the startup packet, because PgBouncer would reject them.
  */
 @Singleton
 public class PoolSession implements AgroalPoolInterceptor {
@@ -31,8 +31,9 @@ public class PoolSession implements AgroalPoolInterceptor {
     private static final Duration MIN_HOST_SILENCE = Duration.ofSeconds(5);
 
     /**
-     * Takes the process ID that the driver received at login, and returns no row behind a pooler. The keepalives end
-     * the transactions of a lost host even if no other instance can. Only Linux has {@code tcp_user_timeout}.
+     * Behind a pooler, the process ID that the driver received at login is not the backend's, so this sets nothing and
+     * returns no row. The keepalives let the server itself end the transactions of a lost host, even if no other
+     * instance can. Only Linux has {@code tcp_user_timeout}.
      */
     private static final SqlStatement APPLY_SETTINGS = SqlStatement.of("""
             SELECT set_config('statement_timeout', :statement_timeout_ms::text, false),

@@ -76,7 +76,7 @@ class ScheduledSignals {
     /**
      * The due occurrences that one transaction handles, oldest first.
      *
-     * @param unfinished the run that causes the skips, or empty if they give way to a more recent occurrence
+     * @param unfinished the earlier run that blocks all occurrences. Without one, only the older ones are skipped.
      */
     private record Selection(List<Instant> skipped, List<Instant> fired, Optional<UnfinishedRun> unfinished) {}
 
@@ -176,17 +176,16 @@ class ScheduledSignals {
     }
 
     /** Fires the occurrences of a schedule that are due, and returns how long to wait before checking it again. */
-    private Duration fire(ScheduleEntry scheduled) {
+    private Duration fire(ScheduleEntry entry) {
         try {
-            var result =
-                    leadership.runFenced((connection, current) -> fireInTransaction(connection, current, scheduled));
+            var result = leadership.runFenced((connection, current) -> fireInTransaction(connection, current, entry));
             meters.recordStoreSuccess();
             if (!(result instanceof FencedResult.Committed(var outcome, var term))) {
                 return LEADERSHIP_POLL_INTERVAL;
             }
-            reportChange(scheduled.schedule(), outcome.state());
-            reportSkipped(scheduled, outcome.selection());
-            reportFired(scheduled, outcome.selection().fired(), term);
+            reportChange(entry.schedule(), outcome.state());
+            reportSkipped(entry, outcome.selection());
+            reportFired(entry, outcome.selection().fired(), term);
             return outcome.nextCheckDelay();
         } catch (FenceException | PoolExhaustedException e) {
             meters.recordStoreFailure(e);
@@ -194,9 +193,8 @@ class ScheduledSignals {
         }
     }
 
-    private FireResult fireInTransaction(Connection connection, Term term, ScheduleEntry scheduled)
-            throws SQLException {
-        var schedule = scheduled.schedule();
+    private FireResult fireInTransaction(Connection connection, Term term, ScheduleEntry entry) throws SQLException {
+        var schedule = entry.schedule();
         var state = table.read(connection, schedule);
         if (state.firedUntil().isEmpty()) {
             table.write(connection, schedule, state.now()); // A new or changed schedule starts now.
@@ -204,11 +202,11 @@ class ScheduledSignals {
         var dueTimes = state.firedUntil()
                 .map(until -> schedule.dueTimes(until, state.electedAt(), state.now()))
                 .orElse(List.of());
-        var selection = select(connection, scheduled, dueTimes);
+        var selection = select(connection, entry, dueTimes);
         if (!selection.fired().isEmpty()) {
             var rows = selection.fired().stream()
-                    .map(time -> SignalKey.explicit(scheduled.keyAt(time)))
-                    .map(key -> new SignalRow(ids.next(), scheduled.signal().withKey(key)))
+                    .map(time -> SignalKey.explicit(entry.keyAt(time)))
+                    .map(key -> new SignalRow(ids.next(), entry.signal().withKey(key)))
                     .toList();
             insert.store(connection, rows, Optional.of(term));
         }
@@ -222,14 +220,13 @@ class ScheduledSignals {
         return new FireResult(state, selection, hasBacklog ? Duration.ZERO : untilNext);
     }
 
-    private Selection select(Connection connection, ScheduleEntry scheduled, List<Instant> dueTimes)
-            throws SQLException {
-        if (dueTimes.isEmpty() || scheduled.schedule().concurrency() == Concurrency.ALLOW) {
-            var batch = dueTimes.subList(0, Math.min(dueTimes.size(), batchSize(scheduled)));
+    private Selection select(Connection connection, ScheduleEntry entry, List<Instant> dueTimes) throws SQLException {
+        if (dueTimes.isEmpty() || entry.schedule().concurrency() == Concurrency.ALLOW) {
+            var batch = dueTimes.subList(0, Math.min(dueTimes.size(), batchSize(entry)));
             return new Selection(/* skipped= */ List.of(), batch, Optional.empty());
         }
         var unfinished = table.findUnfinishedRun(
-                connection, scheduled.schedule(), scheduled.signal().source());
+                connection, entry.schedule(), entry.signal().source());
         // Only the most recent occurrence fires, and none does while an earlier run is unfinished.
         int firstFired = unfinished.isPresent() ? dueTimes.size() : dueTimes.size() - 1;
         return new Selection(
@@ -247,10 +244,10 @@ class ScheduledSignals {
         }
     }
 
-    private void reportFired(ScheduleEntry scheduled, List<Instant> fired, Term term) {
+    private void reportFired(ScheduleEntry entry, List<Instant> fired, Term term) {
         for (var time : fired) {
             LOG.debug(LogMessage.of("schedule fired")
-                    .with("key", scheduled.keyAt(time))
+                    .with("key", entry.keyAt(time))
                     .with("term", term));
         }
         if (!fired.isEmpty()) {
@@ -258,10 +255,10 @@ class ScheduledSignals {
         }
     }
 
-    private static void reportSkipped(ScheduleEntry scheduled, Selection selection) {
-        scheduled.skippedRuns().increment(selection.skipped().size());
+    private static void reportSkipped(ScheduleEntry entry, Selection selection) {
+        entry.skippedRuns().increment(selection.skipped().size());
         for (var time : selection.skipped()) {
-            var message = LogMessage.of("scheduled run skipped").with("key", scheduled.keyAt(time));
+            var message = LogMessage.of("scheduled run skipped").with("key", entry.keyAt(time));
             LOG.warn(selection
                     .unfinished()
                     .map(run -> message.with("signal", run.signal())
@@ -271,7 +268,7 @@ class ScheduledSignals {
         }
     }
 
-    private int batchSize(ScheduleEntry scheduled) {
-        return Math.clamp(BatchQueue.MAX_BATCH_BYTES / scheduled.signal().body().bytes().length, 1, maxBatchSize);
+    private int batchSize(ScheduleEntry entry) {
+        return Math.clamp(BatchQueue.MAX_BATCH_BYTES / entry.signal().body().bytes().length, 1, maxBatchSize);
     }
 }

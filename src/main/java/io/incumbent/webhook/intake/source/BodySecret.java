@@ -70,7 +70,7 @@ public final class BodySecret {
 
     /**
      * Returns whether the first field with the secret's name has a correct secret, even if the body is not valid JSON.
-     * This only identifies the sender of a rejected request. Later fields are ignored, so a request is a single guess.
+     * This only identifies the sender of a rejected request. Later fields are ignored, to allow one guess per request.
      */
     public boolean appearsIn(SignalBody body) {
         if (pointer.tokens().isEmpty()) {
@@ -90,7 +90,7 @@ public final class BodySecret {
         }
     }
 
-    /** A byte order mark and very deeply nested content become spaces, which keeps all other offsets. */
+    /** The parser sees spaces in place of a byte order mark and very deeply nested content, so no offset shifts. */
     private JsonParser parserFor(SignalBody body) throws IOException, JsonSyntaxException {
         var text = StrictJsonReader.decode(body.bytes());
         JsonPruner.limitDepth(text);
@@ -158,8 +158,9 @@ public final class BodySecret {
             if (!isAtSecret(parser)) {
                 return false;
             }
+            // Copy up to and including the opening quote, and then skip to the closing quote.
             int start = bytePosition;
-            advanceTo(parser.currentTokenLocation().getCharOffset() + 1); // Keep both quotes.
+            advanceTo(parser.currentTokenLocation().getCharOffset() + 1);
             redacted.write(body, start, bytePosition - start);
             advanceTo(parser.currentLocation().getCharOffset() - 1);
             return true;
