@@ -54,7 +54,7 @@ public record Setting(String key, Optional<String> value, String origin, boolean
                 .filter(setting -> !ConfigKeys.OBSOLETE.contains(setting.key()) || !setting.isDefault());
     }
 
-    /** An environment variable is listed under several spellings. The one with hyphens sorts first and is kept. */
+    /** Config reports an environment variable under several names. The hyphenated one sorts first and is kept. */
     private static Stream<Setting> quarkusSettings(Config config, List<String> names) {
         var byVariable = new TreeMap<String, Setting>();
         names.stream()
@@ -66,7 +66,7 @@ public record Setting(String key, Optional<String> value, String origin, boolean
         return byVariable.values().stream();
     }
 
-    /** Returns this setting with the value in effect, if the timing was derived and differs from the default. */
+    /** Timing settings that are not set can be derived from others. Replaces the default with such a derived value. */
     public Setting withDerivedValue(Timing timing) {
         var effective = Map.of(
                 "incumbent.election.renew-interval", timing.renewInterval(),

@@ -48,16 +48,16 @@ final class Dispatcher {
     Action dispatch() {
         try {
             var root = CommandTree.forArguments(arguments).parseArgs(arguments.toArray(String[]::new));
-            var last = root.hasSubcommand() ? root.subcommand() : root;
-            if (root.isUsageHelpRequested() || last.isUsageHelpRequested()) {
-                return printHelp(last.commandSpec().commandLine());
+            var leaf = root.hasSubcommand() ? root.subcommand() : root;
+            if (root.isUsageHelpRequested() || leaf.isUsageHelpRequested()) {
+                return printHelp(leaf.commandSpec().commandLine());
             }
             if (root.isVersionHelpRequested()) {
                 return print(CommandTree.version());
             }
-            var config = configFile(last).or(() -> configFile(root));
-            // `incumbent check` reports a missing file as a failed check.
-            boolean isCheck = last.commandSpec().name().equals(Command.CHECK.commandName());
+            var config = configFile(leaf).or(() -> configFile(root));
+            // `incumbent check` must not fail here for a missing file, because it reports that as a failed check.
+            boolean isCheck = leaf.commandSpec().name().equals(Command.CHECK.commandName());
             config.ifPresent(isCheck ? ConfigOption::setUnchecked : ConfigOption::set);
             group(root).ifPresent(name -> System.setProperty(LocalInstance.GROUP_KEY, name));
             return root.hasSubcommand() ? execute(invocation(root)) : withPort(root, new Action.Serve());
@@ -84,7 +84,7 @@ final class Dispatcher {
         if (command.group == Command.Group.MONITOR && root.hasMatchedOption(Options.GROUP)) {
             throw invocation.usageError("This command covers all groups. For one group, use 'incumbent status'.");
         }
-        // The native runtime interprets the program's arguments unless "run" comes first.
+        // Unless "run" comes first, the native binary would apply the program's -X and -D options to itself.
         if (command == Command.RUN && !arguments.getFirst().equals(command.commandName())) {
             throw invocation.usageError("Put the options after 'run', as in: incumbent run --config FILE -- COMMAND");
         }
@@ -166,7 +166,10 @@ final class Dispatcher {
         }
     }
 
-    /** With the settings of an instance, this may be {@code incumbent run}, whose health only PostgreSQL shows. */
+    /**
+     * Handles the case that no instance of the group serves health probes. If an instance is configured, it may be
+     * {@code incumbent run}, whose health only PostgreSQL shows. Otherwise, only an observer counts as healthy.
+     */
     private static Action checkHealthInDatabase(boolean observerResponds) {
         return LocalInstance.hasInstanceSettings()
                 ? new Action.QueryHealth(observerResponds)

@@ -48,7 +48,7 @@ final class MessageReader {
 
     private long lineBufferBytes;
 
-    /** The estimated size of the lines that have been decoded since the last complete part of a message. */
+    /** The estimated size of the lines and header objects that the decoder holds for an incomplete message part. */
     private long partialBytes;
 
     private long lastHeadBytes;
@@ -77,12 +77,12 @@ final class MessageReader {
         if (!input.isReadable()) {
             input = Unpooled.EMPTY_BUFFER;
         } else if (needsInput && input.readerIndex() > 0) {
-            input = copy(input); // The start of a line must not retain a large buffer.
+            input = copy(input); // Only an incomplete line is left, which must not retain a large buffer.
         }
         return needsInput ? null : (HttpObject) decoded.removeFirst();
     }
 
-    /** Returns whether any input was consumed. */
+    /** Runs the decoder once and updates the memory estimates. Returns whether any input was consumed. */
     private boolean decode() {
         int available = input.readableBytes();
         if (format == Format.OPAQUE) {
@@ -94,7 +94,7 @@ final class MessageReader {
         }
         try {
             decoder.decodeInput();
-        } catch (Exception e) { // Invalid input is reported in the decoded object instead.
+        } catch (Exception e) { // Not caused by invalid input, which Netty reports in the decoded object.
             throw new IllegalStateException(e);
         }
         int consumed = available - input.readableBytes();

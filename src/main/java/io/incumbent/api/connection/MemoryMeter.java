@@ -53,7 +53,7 @@ final class MemoryMeter {
     private final Channel channel;
     private final MemoryBudget budget;
 
-    /** What the HTTP/1 decoder has consumed since it last produced anything. */
+    /** The bytes and lines that the HTTP/1 decoder has received since it last produced a message. */
     private long undecodedBytes;
 
     private long undecodedLines;
@@ -97,7 +97,7 @@ final class MemoryMeter {
         long size = estimate(received);
         requestBytes = received.version() == HttpVersion.HTTP_2 ? Math.max(requestBytes, size) : size;
         queuedBytes = 0;
-        if (requestCount == 0) { // The first request may have been decoded before AfterDecoder was in place.
+        if (requestCount == 0) { // AfterDecoder normally resets these, but may be installed after the first request.
             undecodedBytes = 0;
             undecodedLines = 0;
         }
@@ -198,7 +198,10 @@ final class MemoryMeter {
         return http2Responses.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** The server adds its decoder only after the TLS handshake or the first bytes have shown the protocol. */
+    /**
+     * The server adds its decoder only after the TLS handshake or the first bytes have shown the protocol. This handler
+     * counts the bytes until then. It then removes itself, and for HTTP/1 adds a handler on each side of the decoder.
+     */
     private final class BeforeProtocolIsKnown extends ChannelInboundHandlerAdapter {
 
         @Override

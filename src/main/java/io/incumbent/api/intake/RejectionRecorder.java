@@ -16,18 +16,13 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
     private static final String REJECTION_CONTEXT_KEY = "incumbent.rejection";
     private static final String HEAD_CONTEXT_KEY = "incumbent.head";
 
-    /**
-     * Registers a callback that records the request if it is rejected. Must run before any handler that can reject it.
-     */
+    /** Arranges to record the request if it is rejected. Must run before any handler that can reject it. */
     void observe(RoutingContext context) {
         context.addHeadersEndHandler(_ -> beforeResponse(context));
         context.next();
     }
 
-    /**
-     * Stores the rejection reason in the routing context if the result is a rejection. The status code alone does not
-     * identify the reason.
-     */
+    /** Keeps the reason if the result is a rejection, because the status code alone does not identify it. */
     static void recordReason(RoutingContext context, IntakeResult result) {
         Rejection.of(result).ifPresent(rejection -> context.put(REJECTION_CONTEXT_KEY, rejection));
     }
@@ -46,7 +41,7 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
         int status = context.response().getStatusCode();
         boolean isChallenge = challenges.recordResponse(context);
         if (isChallenge || status >= 500 || context.response().closed()) {
-            return; // The sender will retry.
+            return; // The sender will retry, so this does not count as a rejection.
         }
         @Nullable Rejection rejection = context.get(REJECTION_CONTEXT_KEY);
         if (rejection == null && status >= 400) { // A handler outside the intake has rejected the request.

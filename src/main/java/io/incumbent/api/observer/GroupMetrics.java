@@ -67,7 +67,7 @@ final class GroupMetrics extends Collector implements Collector.Describable {
         return Optional.ofNullable(group.job());
     }
 
-    /** Without a description, the registration would wait for PostgreSQL. */
+    /** Without this method, the registration would call {@link #collect}, which waits for PostgreSQL. */
     @Override
     public List<MetricFamilySamples> describe() {
         return families(Optional.empty());

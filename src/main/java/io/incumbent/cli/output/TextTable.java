@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Formats rows as aligned columns that fit a terminal. The first column is never truncated, because it contains the IDs
- * that other commands take as arguments.
+ * that other commands take as arguments. The last column may use the rest of the line, and the others have a limit.
  */
 public final class TextTable {
 

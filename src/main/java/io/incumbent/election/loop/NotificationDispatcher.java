@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Interprets the messages that a {@link NotificationSubscription} receives. Its methods never block.
+ * Interprets the messages that a {@link NotificationSubscription} receives. Any message that is not a
+ * {@link Notification} is taken to announce a release of the lease, and makes this instance bid. No method blocks.
  *
- * @param listeners receive notifications about handovers, consent and operator commands. Any other message makes this
- *     instance bid.
+ * @param listeners receive notifications about handovers, consent and operator commands
  */
 public record NotificationDispatcher(
         InstanceIdentity identity, Consumer<Event> inbox, List<NotificationListener> listeners) {
@@ -28,10 +28,10 @@ public record NotificationDispatcher(
         }
     }
 
-    /** A release notification consists of the bid, followed by the successor if there is one. */
+    /** Parses a release message, which is either {@code "<bid> <successor>"} or only {@code "<bid>"}. */
     private Event parseRelease(String text) {
         return text.contains(" ")
-                ? new Event.ReleaseNotified(text.endsWith(" " + identity.instance()))
+                ? new Event.ReleaseNotified(/* isSuccessor= */ text.endsWith(" " + identity.instance()))
                 : new Event.ReleaseNotified(Bid.parse(text));
     }
 

@@ -7,12 +7,13 @@ import java.util.Optional;
  * What a bid knows about promotions of PostgreSQL. A promoted replica may have lost the latest terms, so a bid must
  * rule out that the leader of such a term is still active. The package documentation explains how, under "Promotions".
  *
- * <p>A <em>witness</em> identifies a Redis primary and its data. If Redis grants the lease after the promotion with the
- * witness that PostgreSQL has stored, it has seen every leader since then, and <em>vouches</em> that no term was lost.
+ * <p>A <em>witness</em> identifies a Redis primary and its data, and is stored in the term's row. A promoted replica
+ * <em>inherits</em> that row. If Redis grants the lease after the promotion with the same witness, it has seen every
+ * leader since the row was written, and <em>vouches</em> that no term was lost.
  *
  * @param witness the {@link LeaseResponse.Granted#witness} of the latest grant, which PostgreSQL stores with the term
- * @param timeline the PostgreSQL timeline for which this bid has ruled out such a leader, or zero
- * @param unconfirmed the latest promotion for which this bid has not ruled out such a leader
+ * @param timeline the PostgreSQL timeline on which this bid has ruled out an active leader of a lost term, or zero
+ * @param unconfirmed the latest promotion for which this bid has not ruled that out yet
  */
 public record Continuity(Optional<String> witness, long timeline, Optional<Promotion> unconfirmed) {
 
@@ -40,7 +41,7 @@ public record Continuity(Optional<String> witness, long timeline, Optional<Promo
         return knowsOf(response) ? this : new Continuity(witness, timeline, Optional.of(promotion));
     }
 
-    /** Returns whether a request was sent after the unconfirmed promotion. Only then does its witness count. */
+    /** Returns whether a request was sent after the unconfirmed promotion was seen. Only then is its grant evidence. */
     boolean followsPromotion(long sentAt) {
         return unconfirmed.isPresent() && unconfirmed.get().seenAt().hasPassed(sentAt);
     }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /**
  * The two stores, and the means to call them without blocking.
  *
- * @param callTimeout the timeout of all calls outside the election protocol, which computes its own timeouts
+ * @param callTimeout the timeout of the calls that these methods start. The election protocol computes its own.
  */
 public record ElectionStores(LeaseStore lease, TermStore terms, StoreCalls calls, Duration callTimeout) {
 

@@ -68,7 +68,7 @@ public final class WorkTracker implements WorkMonitor {
         return Optional.of(new WorkStart(elapsed, timeout));
     }
 
-    /** An application that Incumbent knows nothing about is active for the whole term. */
+    /** If no work has ever reported its state, the application is assumed to accept requests for the whole term. */
     @Override
     public boolean acceptsRequests(Term term) {
         return !hasWork || machine.acceptsRequests(term);
@@ -153,7 +153,7 @@ public final class WorkTracker implements WorkMonitor {
         var _ = applyAndGet(event);
     }
 
-    /** Returns the state right after the event. Other threads may already have changed it in response. */
+    /** Applies the event and returns the resulting state. {@link #current} may already reflect later events. */
     public WorkMachine applyAndGet(WorkEvent event) {
         WorkMachine before;
         WorkMachine.Step step;
@@ -171,7 +171,7 @@ public final class WorkTracker implements WorkMonitor {
             onChange.run();
         }
         if (recovered) {
-            // Under "incumbent run", only warnings and errors are logged by default.
+            // This is a warning because "incumbent run" logs only warnings and errors by default.
             LOG.warn("the work has recovered, and has run for " + DurationText.of(after.recoveryTime())
                     + " without failing");
         }

@@ -22,7 +22,7 @@ public sealed interface Event {
         record Kill() implements Message {}
     }
 
-    /** Time has passed. It is due at {@link State#wakeAt}, and harmless at any other time. */
+    /** Time has passed. A tick is required at {@link State#wakeAt}, and harmless at any other time. */
     record Tick() implements Event {}
 
     /** The control pipe was closed, which means that Incumbent has exited. */

@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Operations on all descendants of the supervisor. A signal cannot be sent to a process that has just exited, or that
- * belongs to a user whom the supervisor cannot act as. The methods that send one return those processes, for
- * {@link UndeliveredSignals}.
+ * Operations on all descendants of the supervisor. The methods that send an OS signal return the processes that did not
+ * receive it, for {@link UndeliveredSignals}. Those have just exited, or belong to a user whom the supervisor cannot
+ * act as.
  */
 public final class ProcessTree {
 
@@ -80,6 +80,7 @@ public final class ProcessTree {
         return failed;
     }
 
+    /** Returns whether a descendant is in another session. One that has just exited does not count. */
     static boolean hasProcessOutside(int session) {
         return ProcessHandle.current()
                 .descendants()
@@ -88,7 +89,8 @@ public final class ProcessTree {
 
     /** Returns the program's process groups. A parent's group is listed before its children's groups. */
     static List<Integer> groups() {
-        // A process that is being spawned is briefly in the supervisor's own group.
+        // Skip the supervisor's own group, which briefly contains a process that is being spawned. Also skip 0 and 1,
+        // which kill(2) would interpret as the caller's group and as all processes.
         long ownGroup = ProcessHandle.current().pid();
         return ProcessHandle.current()
                 .descendants()

@@ -11,6 +11,8 @@ import java.util.UUID;
 /**
  * The operator commands for the queue of this instance's group. They need no term, and each is committed together with
  * its entry in the audit trail. A call that fails may still have taken effect, and is safe to repeat.
+ *
+ * <p>A bulk operation handles one batch per call: the one at the cursor, or the first if there is no cursor.
  */
 public interface QueueOperations {
 
@@ -25,7 +27,7 @@ public interface QueueOperations {
     Optional<PauseState> resume(Optional<String> source, QueueCommand command) throws SQLException;
 
     /**
-     * Replays the first batch, or the one at the cursor. Returns empty if the cursor does not belong to a replay.
+     * Replays one batch. Returns empty if the cursor does not belong to a replay.
      *
      * @param name identifies the replay if it is repeated. By default, the filter identifies it.
      */
@@ -37,14 +39,14 @@ public interface QueueOperations {
     DeleteResult delete(UUID signal, QueueCommand command) throws SQLException;
 
     /**
-     * Deletes the first batch, or the one at the cursor. Returns empty if the cursor does not belong to a deletion.
+     * Deletes one batch. Returns empty if the cursor does not belong to a deletion.
      *
      * @throws TooManySignalsException if all batches together would exceed {@code maxCount}
      */
     Optional<Batch> delete(SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command)
             throws SQLException;
 
-    /** Counts the signals that the same step of a bulk deletion would delete. */
+    /** Counts the signals that a bulk deletion would delete in one batch. */
     Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException;
 
     /**
@@ -55,11 +57,7 @@ public interface QueueOperations {
     @RegisterForReflection
     record PauseState(List<DeliveryPause> pauses, List<String> olderInstances) {}
 
-    /**
-     * One step of counting.
-     *
-     * @param changedBefore the bound that makes later steps and the deletion ignore signals that only match later
-     */
+    /** @param changedBefore a filter for later batches and the deletion, to skip signals whose status changes later */
     record Count(int count, Optional<BatchCursor> next, Instant changedBefore) {}
 
     enum DeleteResult {

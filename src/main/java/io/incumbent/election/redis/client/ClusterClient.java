@@ -107,7 +107,7 @@ final class ClusterClient implements PooledClient {
         }
     }
 
-    /** Keeps a node that another request has found in the meantime. */
+    /** Switches to the seed node, unless another request has found a working node in the meantime. */
     private synchronized void onSeedFound(String seed) {
         switchToNode(searching ? seed : currentNode);
     }
@@ -119,7 +119,7 @@ final class ClusterClient implements PooledClient {
                 return Future.failedFuture(error);
             }
             if (redirectsLeft == 0) {
-                // Reporting the redirect itself would advise setting the client type to cluster.
+                // Hide the MOVED or ASK error, for which RedisFailure advises the cluster client that is already used.
                 return Future.failedFuture(
                         new ConnectException("the cluster keeps redirecting to %s:%s, which may be down"
                                 .formatted(redirect.group("host"), redirect.group("port"))));
@@ -135,7 +135,7 @@ final class ClusterClient implements PooledClient {
         });
     }
 
-    /** Sends future requests to the given node, and gives the requests to other nodes time to finish. */
+    /** Sends future requests to the given node. Other clients are closed after a delay, to let requests finish. */
     private synchronized void switchToNode(String address) {
         currentNode = address;
         searching = false;

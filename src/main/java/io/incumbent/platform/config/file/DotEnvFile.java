@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 /**
  * Reads a {@code .env} file like Docker Compose, without changing the meaning of a file that already works.
  *
- * <p>Earlier versions read these files as properties files, in which quotes, {@code #} and {@code $} are part of a
- * password. Such a value keeps that meaning, unless the file is evidently written for Compose: it has the
- * {@link #DIRECTIVE}, or a line that those versions rejected.
+ * <p>Earlier versions read these files as properties files, in which quotes, {@code #} and {@code $} are ordinary
+ * characters, for example in a password. The whole file is therefore read like Compose only if it has the
+ * {@link #DIRECTIVE}, or a line that those versions rejected. Otherwise, {@link #supersedes} decides for each line.
  */
 final class DotEnvFile {
 
-    /** A comment, so that the file stays valid for other readers, such as systemd. */
+    /** Selects the Compose syntax. It is a comment, so that the file stays valid for other readers, such as systemd. */
     static final String DIRECTIVE = "# syntax=compose";
 
     private static final Pattern SETTING_LINE =
@@ -68,9 +68,9 @@ final class DotEnvFile {
         if (environment.containsKey(name) || !(SettingNames.isKey(name) || SettingNames.isVariable(name))) {
             return false;
         }
-        boolean isDecorated =
-                QUOTED_OR_COMMENTED.matcher(setting.group("value")).matches();
-        return setting.group("export") != null || (isDecorated && !SettingNames.isLiteral(name));
+        // Quotes and comments were accepted only in secrets and free text, where they can be part of the value.
+        return setting.group("export") != null
+                || (QUOTED_OR_COMMENTED.matcher(setting.group("value")).matches() && !SettingNames.isLiteral(name));
     }
 
     private static Optional<Entry> composeEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
@@ -101,7 +101,10 @@ final class DotEnvFile {
         return composeEntry(lineNumber, rest, assignment);
     }
 
-    /** Returns whether both readings of a line agree, or only that of Compose can have been intended. */
+    /**
+     * Returns whether to read a line like Compose rather than as a property. That is safe if both give the same value,
+     * if the line starts with {@code export}, or if its only special syntax is references to variables that are set.
+     */
     private static boolean supersedes(Assignment assignment, Entry property) {
         // The names differ for "export NAME=value", in which a properties file sees the key "export".
         if (!assignment.name().equals(property.key()) || assignment.value().equals(property.value())) {

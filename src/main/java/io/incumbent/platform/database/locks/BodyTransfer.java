@@ -16,15 +16,19 @@ import java.util.List;
  */
 public final class BodyTransfer {
 
-    /** A link that carries {@link #LARGE_BYTES} within the default fence limit carries about 30 MB in this time. */
+    /** Allows about 30 MB on the slowest link that carries {@link #LARGE_BYTES} within the default fence limit. */
     private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(2);
 
-    /** The limit for a download. It is longer, because hexadecimal encoding doubles the size of a response. */
+    /** Limits a download, which hexadecimal encoding makes twice as large as an upload, and any stalled transfer. */
     static final Duration LIMIT = Duration.ofMinutes(5);
 
-    /** For smaller batches, additional round trips would cost more than the transfer. */
+    /** The size above which this class is used. Below it, the extra round trips would cost more than the transfer. */
     public static final int LARGE_BYTES = 512 * 1024;
 
+    /**
+     * Takes the marker lock and sets the timeouts. A running {@code transaction_timeout} restarts only if it is
+     * disabled first. {@code FOR KEY SHARE} locks nothing, but makes a pooler send the query to the primary.
+     */
     private static final SqlStatement BEGIN = SqlStatement.of("""
             SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
             SELECT pg_try_advisory_xact_lock('leadership'::regclass::oid::bigint << 32 | pg_backend_pid()),
@@ -38,8 +42,8 @@ public final class BodyTransfer {
             """);
 
     /**
-     * The backend is idle while the end of its response is still in the socket buffers. A proxy in front of a slow link
-     * can also keep its receive window closed for longer than the session's {@code tcp_user_timeout}.
+     * Raises two timeouts that a slow download would exceed. The backend counts as idle while the end of its response
+     * is in the socket buffers, and a proxy can keep its receive window closed beyond {@code tcp_user_timeout}.
      */
     private static final SqlStatement ALLOW_SLOW_READER = SqlStatement.of("""
             SELECT set_config('idle_in_transaction_session_timeout', :limit_ms::text, true),

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Terminates the lock holders that have stalled, and reports a blocker that remains. It is not thread-safe. */
 public final class LockInspector {
 
-    /** The interval while a transaction keeps its lock. It is short enough to see a claim waiting for that lock. */
+    /** How often to inspect while a transaction keeps its lock. This is often enough to see a claim waiting for it. */
     public static final Duration SHORT_INTERVAL = Duration.ofMillis(400);
 
     private static final Log LOG = Log.of(LockInspector.class);
@@ -68,7 +68,7 @@ public final class LockInspector {
             return nextStall;
         }
         var soon = Deadline.after(SHORT_INTERVAL, now);
-        return Optional.of(nextStall.orElse(soon).earlier(soon));
+        return Optional.of(nextStall.map(soon::earlier).orElse(soon));
     }
 
     private boolean mayTerminate(Connection connection) throws SQLException {
@@ -98,7 +98,7 @@ public final class LockInspector {
             if (!LockHolders.isDenied(e)) {
                 throw e;
             }
-            if (deniedUntil.isEmpty()) {
+            if (deniedUntil.isEmpty()) { // Only the first denial is logged.
                 LOG.warn(LockHolders.DENIED.toLogMessage());
             }
             deniedUntil = Optional.of(Deadline.after(DENIED_INTERVAL, ticker.nanos()));

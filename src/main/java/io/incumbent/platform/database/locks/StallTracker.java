@@ -22,7 +22,7 @@ final class StallTracker {
      *
      * @param firstSeen when it was first seen with a lock
      * @param unchangedSince when it was last seen to make progress, or was last due for termination
-     * @param blocking whether a statement has waited for it. Such waits time out, so one query may see none.
+     * @param blocking whether a statement has ever waited for it. This stays true, because such waits time out.
      */
     private record Observation(LockHolder holder, long firstSeen, long unchangedSince, boolean blocking) {
 
@@ -41,8 +41,8 @@ final class StallTracker {
     }
 
     /**
-     * Records the result of a query, and returns the holders to terminate. One that survives is returned again after
-     * its limit.
+     * Records the result of a query, and returns the holders to terminate. Their limit starts over, so a holder that
+     * survives is returned again only after it has elapsed once more.
      *
      * @param now a time after the response has arrived
      */
@@ -70,23 +70,27 @@ final class StallTracker {
                 .reduce(Deadline::earlier);
     }
 
-    /** Returns whether a transaction has kept its lock from an earlier query until the one at the given time. */
+    /** Returns whether any holder was already seen before the latest query, whose time is {@code now}. */
     boolean hasLastingHolder(long now) {
         return observations.values().stream().anyMatch(seen -> seen.firstSeen() != now);
     }
 
-    /** Returns the oldest holder that blocks a statement or the next claim, and has outlasted its limit. */
-    Optional<LockHolder> blocker(Duration minAge, long now) {
+    /**
+     * Returns the oldest holder that blocks a statement or the next claim, and has held its lock for {@code grace}
+     * longer than its limit. For a holder that is never terminated and so has no limit, {@code grace} alone applies.
+     */
+    Optional<LockHolder> blocker(Duration grace, long now) {
         return observations.values().stream()
                 .filter(seen -> seen.blocking() || seen.holder().holdsFence())
                 .filter(seen -> {
                     var limit = limits.of(seen.holder().kind(), seen.blocking()).orElse(Duration.ZERO);
-                    return Deadline.after(limit.plus(minAge), seen.firstSeen()).hasPassed(now);
+                    return Deadline.after(limit.plus(grace), seen.firstSeen()).hasPassed(now);
                 })
                 .max(Comparator.comparingLong(seen -> now - seen.firstSeen()))
                 .map(Observation::holder);
     }
 
+    /** Returns when to terminate the holder, or empty if it has no limit or is not seen waiting for its client. */
     private Optional<Deadline> deadline(Observation seen) {
         return seen.holder().clientWait().isEmpty()
                 ? Optional.empty()

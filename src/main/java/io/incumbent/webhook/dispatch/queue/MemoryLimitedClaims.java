@@ -26,7 +26,7 @@ import java.util.function.IntFunction;
 @Singleton
 class MemoryLimitedClaims {
 
-    /** Operators know these messages under the store's category. */
+    /** Logs under the store's category, which is the one that operators know. */
     private static final Log LOG = Log.of(PostgresClaimStore.class);
 
     /** How long a claim waits for other claims to finish. */
@@ -58,15 +58,15 @@ class MemoryLimitedClaims {
     /** Repeats the claim until it returns an unexpired signal or no more signals can be claimed. */
     ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
         if (!acquireClaimPermit()) {
-            return new ClaimResult.Busy(CompletableFuture.completedStage(null));
+            return new ClaimResult.Busy(CompletableFuture.completedStage(null)); // The caller may retry immediately.
         }
         try {
             while (true) {
                 var result = claimOnce(owner, request, claimDuration);
-                boolean mayClaimOthers = result instanceof ClaimResult.Claimed(var signals, var more, var _)
+                boolean emptyButMore = result instanceof ClaimResult.Claimed(var signals, var more, var _)
                         && signals.isEmpty()
                         && more;
-                if (!mayClaimOthers) {
+                if (!emptyButMore) {
                     return result;
                 }
             }
@@ -90,7 +90,7 @@ class MemoryLimitedClaims {
      * the large body is claimed as soon as it fits.
      */
     private ClaimResult claimOnce(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
-        var nextRelease = memory.nextRelease();
+        var nextRelease = memory.nextRelease(); // Obtained first, so that a release during the claim is not missed.
         var head = claimBatch(owner, request, claimDuration, memory.reserveBatch(), SizeLimit.InOrder::new);
         if (head.blockingBodyBytes().isEmpty()) {
             return head.result();
@@ -113,7 +113,7 @@ class MemoryLimitedClaims {
 
     private static ClaimResult markMoreDue(ClaimResult result) {
         return result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)
-                ? new ClaimResult.Claimed(signals, true, requestedAt)
+                ? new ClaimResult.Claimed(signals, /* more= */ true, requestedAt)
                 : result;
     }
 

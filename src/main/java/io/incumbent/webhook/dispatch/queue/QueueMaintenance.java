@@ -43,8 +43,8 @@ public class QueueMaintenance {
     }
 
     /**
-     * Returns the time until maintenance may run again. Runs are rate-limited because each one visits every ordering
-     * key that has pending signals. A result of zero reserves the run for the caller.
+     * Reserves a run for the caller and returns zero, or returns the time until maintenance may run again. Runs are
+     * rate-limited because each one visits every ordering key that has pending signals.
      *
      * @param underLoad whether more signals are due than can be claimed
      */
@@ -59,11 +59,8 @@ public class QueueMaintenance {
     }
 
     /**
-     * The result of a maintenance run.
-     *
      * @param unblocked the number of signals that were unblocked
-     * @param nextDue the time until the next signal is due: zero if one became due recently, or empty if none is
-     *     waiting
+     * @param nextDue the time until the next signal is due, zero if one has just become due, or empty if none waits
      */
     public record Result(int unblocked, Optional<Duration> nextDue) {}
 

@@ -35,7 +35,8 @@ public class SignalParser {
 
     /** Performs the checks that do not need the body. */
     public void checkHead(IntakeRequest.Head head, ResolvedSource source) {
-        // Some handshakes need no authentication, and only the body shows whether the request is one of them.
+        // Some handshakes (verification challenges) need no authentication, and only the body identifies them. If the
+        // request could be one of those, authentication must wait for the body.
         if (source.possibleHandshakes(head).stream().allMatch(Handshake::isAuthenticated)) {
             source.authentication().checkHead(head);
         }
@@ -51,8 +52,7 @@ public class SignalParser {
         var content = bodies.parseContent(request, settings);
         var digest = content.digest();
         // A body that is not JSON can still be a form that contains the keys.
-        boolean mayBeForm = content.value().isEmpty() && settings.isPresent();
-        var values = mayBeForm
+        var values = content.value().isEmpty()
                 ? bodies.parseValues(request)
                 : new RequestValues(head.headers(), head.query(), content.value(), FormData.EMPTY);
         return new NewSignal(
