@@ -130,10 +130,11 @@ final class ProxyServer {
         spentInShutdown = spent.plus(timeInShutdown(start));
     }
 
-    /** Returns how much of the time since the given moment has been spent shutting down, which may be zero. */
+    /** Returns the time since the given moment or since the shutdown began, whichever is shorter. */
     private Duration timeInShutdown(long since) {
         long now = System.nanoTime();
-        return Duration.ofNanos(Math.min(now - since, now - shutdownAt.orElse(now)));
+        var shutdown = shutdownAt;
+        return shutdown.isEmpty() ? Duration.ZERO : Duration.ofNanos(Math.min(now - since, now - shutdown.getAsLong()));
     }
 
     /** Runs the second phase of a {@link Drain}. The time limit here applies only if the event loop is stuck. */
@@ -166,6 +167,7 @@ final class ProxyServer {
         spentInShutdown = spent.plus(timeInShutdown(start));
     }
 
+    /** Returns whether there has been no route to a leader for longer than {@link #LINGER}. */
     private boolean hasNoLeader(long now) {
         return now - leaderSeenAt > LINGER.toNanos();
     }
@@ -195,7 +197,7 @@ final class ProxyServer {
         var _ = loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
-    /** Waits until the condition, which is evaluated on the event loop, holds. */
+    /** Waits until the condition holds on the event loop, the limit has elapsed, or the waits are canceled. */
     private void await(Duration limit, BooleanSupplier condition) throws InterruptedException {
         var reached = new CountDownLatch(1);
         Runnable check = () -> {

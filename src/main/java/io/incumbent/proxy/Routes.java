@@ -47,7 +47,7 @@ final class Routes {
     private Optional<Registration> registration = Optional.empty();
     private Deadline nextQuery = new Deadline(System.nanoTime());
 
-    // The highest term that the election or a lookup has reported, and its leader.
+    // The latest term that the election or a lookup has reported, and its leader.
     private long latestTerm;
     private String latestLeader = "";
 
@@ -168,7 +168,8 @@ final class Routes {
             return;
         }
         if (queriedTerm == latestTerm) {
-            // No new term was seen during the lookup, so let observe() accept a lower one, as after a database restore.
+            // observe() ignores lower terms, but a database restore can lower the term. No new term was seen during the
+            // lookup, so its result is current and must be accepted either way.
             latestTerm = 0;
         }
         observe(found.get().term(), found.get().route().instance());

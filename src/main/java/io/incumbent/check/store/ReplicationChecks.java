@@ -34,13 +34,14 @@ final class ReplicationChecks {
 
     private static Result synchronous(Replication replication) {
         int required = replication.requiredStandbys();
+        // Without pg_read_all_stats, the state of a standby is hidden. Such a standby is assumed to be streaming.
         var available = replication.clients().stream()
                 .filter(replication::isListed)
                 .filter(client -> client.state().map("streaming"::equals).orElse(true))
                 .toList();
         var counts = "(required: %d, available: %d)".formatted(required, available.size());
         if (available.size() < required) {
-            // Incumbent commits synchronously, whatever synchronous_commit says.
+            // This holds even if synchronous_commit is off, because Incumbent always commits synchronously.
             return Result.failed(
                     NAME,
                     "Commits block, because too few of the standbys in synchronous_standby_names are streaming "

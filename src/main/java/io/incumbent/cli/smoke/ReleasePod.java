@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 /** A pod of the release, as the Kubernetes API describes it. */
 record ReleasePod(JsonNode json) {
 
-    private static final Set<String> STARTING = Set.of("", "ContainerCreating", "PodInitializing");
+    /** The reasons for waiting that are not errors. The reason is empty for a container that is not waiting. */
+    private static final Set<String> HARMLESS_REASONS = Set.of("", "ContainerCreating", "PodInitializing");
 
     String name() {
         return json.at("/metadata/name").asText();
@@ -73,7 +74,7 @@ record ReleasePod(JsonNode json) {
         }
         var waiting = container.at("/state/waiting");
         return Optional.of(waiting.path("reason").asText())
-                .filter(reason -> !STARTING.contains(reason))
+                .filter(reason -> !HARMLESS_REASONS.contains(reason))
                 .map(reason -> subject + " is in " + reason + " ("
                         + LogText.excerpt(waiting.path("message").asText()) + ")");
     }

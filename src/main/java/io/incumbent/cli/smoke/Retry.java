@@ -16,10 +16,7 @@ final class Retry {
     private final Ticker ticker;
     private final Deadline deadline;
 
-    /**
-     * One attempt at a test step. It throws {@link IOException} for a retryable failure, such as one during a leader
-     * change.
-     */
+    /** One attempt at a step. It throws {@link IOException} for a retryable failure, as during a leader change. */
     @FunctionalInterface
     interface Attempt<T> {
         T run() throws IOException, SmokeTestFailure;

@@ -66,13 +66,14 @@ record Nominee(
     }
 
     /**
-     * Prepares the claim for a new request. A repeated request means that the leader has not received the reply, so the
-     * reply is also stored where the leader polls for it.
+     * For a new request, prepares to claim a term. A repeated request means that the leader has not received the reply,
+     * so the reply is resent, which also stores it where the leader polls for it. An older request is ignored.
      */
     Step onRequest(HandoverMessage received, long now) {
         boolean isNewer = request.isEmpty() || ORDER.compare(received, request.get()) > 0;
         boolean isRepeated = request.isPresent() && ORDER.compare(received, request.get()) == 0;
-        // A leader of an earlier release does not number its requests, so any of them may be a new one.
+        // A leader of an earlier release gives every request the number 0, so a new request looks like a repeated one.
+        // It is treated as new unless the claim for the previous request is still being prepared.
         boolean mayBeNew = isRepeated && received.number() == 0 && reply.isPresent();
         if (isNewer || mayBeNew) {
             return new Step(
@@ -90,13 +91,13 @@ record Nominee(
                 List.of(new HandoverCommand.Resend(validReply.get())));
     }
 
-    Step onClaimPrepared(HandoverMessage prepared, boolean canTakeOver, long now) {
-        if (!request.equals(Optional.of(prepared))) {
+    Step onClaimPrepared(HandoverMessage received, boolean canTakeOver, long now) {
+        if (!request.equals(Optional.of(received))) {
             return new Step(this, List.of());
         }
-        var agreement = prepared.kind() == Kind.PREPARE ? Kind.PREPARED : Kind.ACCEPTED;
-        var answer = prepared.reply(canTakeOver && accepting ? agreement : Kind.DECLINED);
-        var nomination = answer.kind() == Kind.ACCEPTED ? Optional.of(new Accepted(prepared, now)) : accepted;
+        var agreement = received.kind() == Kind.PREPARE ? Kind.PREPARED : Kind.ACCEPTED;
+        var answer = received.reply(canTakeOver && accepting ? agreement : Kind.DECLINED);
+        var nomination = answer.kind() == Kind.ACCEPTED ? Optional.of(new Accepted(received, now)) : accepted;
         return new Step(
                 new Nominee(accepting, request, Optional.of(answer), nomination, nextResend),
                 List.of(new HandoverCommand.Publish(answer)));

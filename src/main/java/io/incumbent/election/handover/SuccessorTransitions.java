@@ -53,14 +53,16 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
     void retry(Phase.AwaitingStandby awaiting) {
         var search = awaiting.search();
         boolean expired = search.deadline().hasPassed(now);
+        if (expired) {
+            draft.logTimeout();
+        }
         if (expired || !canQuery()) {
-            if (expired) {
-                draft.logTimeout();
-            }
             endSearch(search, awaiting.fallback(), awaiting.queryFailed());
             return;
         }
         var next = search.withLongerBackoff();
+        // A forced request steps down without a successor if it finds none. Once the backoff is at its maximum, the
+        // search therefore includes the standbys that failed earlier again, unless they interrupted the work.
         boolean forced = draft.request().forced();
         boolean reachesMaxBackoff = next.hasMaxBackoff() && !search.hasMaxBackoff();
         if (forced && reachesMaxBackoff && search.failures().isEmpty()) {
@@ -78,17 +80,13 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
      * over. Otherwise, this drains the work or rejects the request.
      */
     private void endSearch(Search search, Optional<Successor> successor, boolean queryFailed) {
-        boolean canStepDown = successor.isPresent() || draft.request().forced();
+        boolean forced = draft.request().forced();
+        boolean canStepDown = draft.leadership().isPresent() && (successor.isPresent() || forced);
         boolean canPrepare = successor.isPresent() && successor.get().supportsPreparation();
         if (canPrepare && canQuery() && !isOutOfTime(search)) {
             var giveUpAt = draft.after(machine.preparationTimeout());
-            send(
-                    search,
-                    Kind.PREPARE,
-                    successor.get(),
-                    draft.request().forced() ? giveUpAt.earlier(search.deadline()) : giveUpAt);
-        } else if (draft.request().isShutdown()
-                || (canStepDown && draft.leadership().isPresent())) {
+            send(search, Kind.PREPARE, successor.get(), forced ? giveUpAt.earlier(search.deadline()) : giveUpAt);
+        } else if (draft.request().isShutdown() || canStepDown) {
             draft.drain(search, successor);
         } else if (queryFailed) {
             draft.finish("PostgreSQL did not respond to the query for standbys");
@@ -125,7 +123,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
                     draft.stepDownFor(reply);
                 }
             }
-            // This reply implies acceptance. It can overtake the acceptance, and the acceptance can be lost.
+            // READY implies ACCEPTED, which may have been lost or may arrive later.
             case READY -> draft.stepDownFor(reply);
             case DECLINED -> onSuccessorFailed(awaiting, "is not eligible or cannot connect to the stores");
             case PREPARE, NOMINATED -> {}

@@ -21,17 +21,17 @@ public class RedisOutageCheck {
     private static final Log LOG = Log.of(RedisOutageCheck.class);
 
     private final ConnectionPool connections;
-    private volatile boolean needed;
+    private volatile boolean mayWarn;
 
     public RedisOutageCheck(ConnectionPool connections, Timing timing) {
         this.connections = connections;
-        this.needed = timing.redisOutage() == Timing.RedisOutage.RIDE_THROUGH;
+        this.mayWarn = timing.redisOutage() == Timing.RedisOutage.RIDE_THROUGH;
     }
 
     @Timeout(value = 5, unit = ChronoUnit.SECONDS)
     public void run() throws SQLException {
-        if (needed && connections.withTemporaryConnection(Replication::read).hasAsynchronousStandby()) {
-            needed = false;
+        if (mayWarn && connections.withTemporaryConnection(Replication::read).hasAsynchronousStandby()) {
+            mayWarn = false;
             LOG.warn(WARNING.toLogMessage());
         }
     }

@@ -70,16 +70,17 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
     /**
      * Returns the time of the next bid: just after the lease expires, or after one renew interval if that is sooner.
      *
-     * <p>A bid that is rejected shortly before the expiry would delay the decisive one, because of the rate limit. Such
-     * a bid is moved earlier, or skipped if there is no room for it.
+     * <p>A bid before the expiry is only a poll, which is rejected while the lease is held. After a rejection, the rate
+     * limit delays the next bid. So that it cannot delay the bid at the expiry, the poll is sent at least two request
+     * intervals before the expiry, and is skipped if less time than that remains.
      */
     Deadline nextBid(Duration leaseRemaining, long now) {
         var remaining = Durations.min(leaseRemaining, Deadline.MAX_DELAY).plus(Timing.LEASE_RESOLUTION);
         var expiry = afterExpiry(remaining, now);
-        var poll = nextRenewal(now);
-        var timeToSpare = remaining.minus(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2));
-        boolean pollsFirst = !expiry.hasPassed(poll.nanos()) && timeToSpare.isPositive();
-        var bidAt = pollsFirst ? poll.earlier(Deadline.after(timeToSpare, now)) : expiry;
+        var pollAt = nextRenewal(now);
+        var pollWindow = remaining.minus(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2));
+        boolean pollsFirst = !expiry.hasPassed(pollAt.nanos()) && pollWindow.isPositive();
+        var bidAt = pollsFirst ? pollAt.earlier(Deadline.after(pollWindow, now)) : expiry;
         return bidAt.later(earliestNextRequest(now));
     }
 
@@ -118,9 +119,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return remaining.compareTo(timing.ttl().minus(timing.retryInterval())) > 0;
     }
 
-    /**
-     * Returns when to poll again after losing to another candidate. The delay gives the winner time to claim its term.
-     */
+    /** Returns when to poll after losing to another candidate. The delay gives the winner time to claim its term. */
     Deadline nextPollAfterElection(long now) {
         return Deadline.after(timing.retryInterval(), now);
     }
@@ -136,8 +135,8 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
     }
 
     /**
-     * Returns the earliest time to retry a rejected claim. The interval is doubled because the first retry may have
-     * been exempt from the rate limit.
+     * Returns the earliest time to retry a rejected claim. The first retry may have been sent without any delay, so
+     * later ones wait for two request intervals to stay within the rate limit.
      */
     Deadline earliestClaimRetry(long now) {
         return Deadline.after(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2), now);
@@ -148,9 +147,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return bidAfter(Timing.MIN_INTERVAL_IF_NOTIFIED, now);
     }
 
-    /**
-     * Returns the earliest time at which a former leader may bid again. The delay lets all other instances bid first.
-     */
+    /** Returns the earliest time for a former leader to bid again. The delay lets all other instances bid first. */
     Deadline earliestBidAfterStepDown(long now) {
         return Deadline.after(timing.renewInterval().plus(timing.retryInterval()), now);
     }

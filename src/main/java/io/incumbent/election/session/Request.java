@@ -38,20 +38,20 @@ sealed interface Request {
 
     static Request parse(String line) {
         if (line.equals("IDLE strict") || line.equals("IDLE strict\r")) {
-            return new Idle(true);
+            return new Idle(/* strict= */ true);
         }
         var fields = FORMAT.matcher(line);
         if (!fields.matches()) {
             return new Invalid();
         }
         if (fields.group("number") == null) {
-            return fields.group("name").equals("IDLE") ? new Idle(false) : new Invalid();
+            return fields.group("name").equals("IDLE") ? new Idle(/* strict= */ false) : new Invalid();
         }
         long number = Long.parseLong(fields.group("number"));
         return switch (fields.group("name")) {
             case "ATTACH" -> new Attach(number);
-            case "WORKING" -> new Working(new Term(number), false);
-            case "STOPPING" -> new Working(new Term(number), true);
+            case "WORKING" -> new Working(new Term(number), /* stopping= */ false);
+            case "STOPPING" -> new Working(new Term(number), /* stopping= */ true);
             case "FAILING" -> new Failing(new Term(number));
             case "FAILED" -> new Failed(new Term(number));
             default -> new Invalid();

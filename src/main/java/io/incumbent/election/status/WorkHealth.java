@@ -22,7 +22,11 @@ public final class WorkHealth {
 
     private final WorkSnapshot snapshot;
     private final FailureHistory history;
+
+    /** The consecutive failures from which the work has not recovered, latest first. */
     private final List<Failure> inARow;
+
+    /** The consecutive exits with code 0 right after a start, or empty if there are too few to count as failing. */
     private final List<Failure> exitLoop;
 
     public WorkHealth(WorkSnapshot snapshot) {
@@ -62,7 +66,7 @@ public final class WorkHealth {
         return holderState().equals(WorkState.FAILED.key());
     }
 
-    /** Returns whether the work failed its health checks and has been neither ready on a successor nor stable since. */
+    /** A failed health or readiness check stays unresolved until the work runs in another term or becomes stable. */
     private boolean awaitsHealthyRun() {
         if (inARow.isEmpty() || snapshot.holder().isEmpty()) {
             return false;
@@ -133,7 +137,7 @@ public final class WorkHealth {
                 .withRunbook("IncumbentWorkFailing");
     }
 
-    /** The time is negative if the database clock has been set back. */
+    /** Formats a time as at least one second. The time can be negative if the database clock has been set back. */
     private static String wholeSeconds(Duration time) {
         return DurationText.of(Duration.ofSeconds(Math.max(1, time.toSeconds())));
     }

@@ -16,10 +16,10 @@ public sealed interface WorkEvent {
     /** @param restarts whether the work will restart in the same term, unless the leader hands over first */
     record Failed(WorkFailure failure, boolean restarts) implements WorkEvent {}
 
-    /** A health check has finished, which began during the run with the given number. */
+    /** A health check has finished. The {@code run} is the number of the run during which it began. */
     record Checked(long run, boolean passed) implements WorkEvent {}
 
-    /** Like a passed check, except that the program has yet to pass its readiness probe. */
+    /** The program has failed its readiness probe. It is not ready, but the health check counts as passed. */
     record NotReady(long run) implements WorkEvent {}
 
     /** The work has a health check, which it has not passed yet. */

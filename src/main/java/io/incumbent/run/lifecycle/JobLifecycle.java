@@ -3,12 +3,15 @@ package io.incumbent.run.lifecycle;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.run.lifecycle.JobPhase.InRun;
+import io.incumbent.run.lifecycle.JobPhase.Overlap;
 import io.incumbent.run.lifecycle.JobPhase.RecordingResult;
 import io.incumbent.run.lifecycle.JobPhase.StartDeadline;
 import io.incumbent.run.lifecycle.JobPhase.Waiting;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
+import io.incumbent.run.lifecycle.ProgramEvent.RunsChecked;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import io.incumbent.run.lifecycle.ProgramState.Phase;
+import io.incumbent.run.lifecycle.RunDecision.SkipReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +35,7 @@ public record JobLifecycle(
     /** How long to keep trying to store the result, apart from a ride-through. The outcome then remains unknown. */
     static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
 
-    /** An invocation normally reads the runs within this time. */
+    /** An invocation normally reads the recorded runs within this time, so a longer wait suggests an outage. */
     private static final Duration USUAL_WAIT = Duration.ofSeconds(2);
 
     @Override
@@ -61,7 +64,7 @@ public record JobLifecycle(
             return Optional.empty();
         }
         return switch (phase) {
-            // A check needs a leader, so an overdue one needs no timer: the election of a leader causes an event.
+            // A check that is already due is waiting for a leader. It needs no timer, because an election is an event.
             case Waiting waiting ->
                 Optional.of(waiting.checkAt()
                         .filter(checkAt -> !checkAt.hasPassed(now))
@@ -88,21 +91,18 @@ public record JobLifecycle(
                 var deadline = waiting.deadline().afterObservation(observed.awaitsPromotion(), now);
                 yield checkOrGiveUp(waiting.withDeadline(deadline), goal, observed, now);
             }
-            case ProgramEvent.RunsChecked(RunDecision.Recorded recorded) -> prepareStart(recorded, goal);
-            case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run))
-            when reason == RunDecision.SkipReason.STILL_RUNNING && mayFollowOutage(waiting, now) -> {
-                var skipAt =
-                        waiting.overlap().map(JobPhase.Overlap::skipAt).orElse(Deadline.after(RESULT_TIMEOUT, now));
-                var overlap = Optional.of(new JobPhase.Overlap(run, skipAt));
+            case RunsChecked(RunDecision.Recorded recorded) -> prepareStart(recorded, goal);
+            case RunsChecked(RunDecision.Skip(var reason, var run))
+            when reason == SkipReason.STILL_RUNNING && mayFollowOutage(waiting, now) -> {
+                var skipAt = waiting.overlap().map(Overlap::skipAt).orElse(Deadline.after(RESULT_TIMEOUT, now));
+                var overlap = Optional.of(new Overlap(run, skipAt));
                 yield skipAt.hasPassed(now)
                         ? end(goal, new JobEnding.Skipped(reason, run))
                         : to(waiting.afterCheck(overlap, nextCheck), goal);
             }
-            case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run)) ->
-                end(goal, new JobEnding.Skipped(reason, run));
-            case ProgramEvent.RunsChecked(RunDecision.Vacant _) ->
-                to(waiting.afterCheck(Optional.empty(), nextCheck), goal);
-            case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
+            case RunsChecked(RunDecision.Skip(var reason, var run)) -> end(goal, new JobEnding.Skipped(reason, run));
+            case RunsChecked(RunDecision.Vacant _) -> to(waiting.afterCheck(Optional.empty(), nextCheck), goal);
+            case RunsChecked(RunDecision.TooLate _) ->
                 end(goal, new JobEnding.Unconfirmed(maxWait(), "PostgreSQL responded only after the deadline"));
             case ProgramEvent.CheckFailed(var cause) -> to(waiting.afterFailedCheck(cause, nextCheck), goal);
             case ProgramEvent.Requested _,
@@ -115,11 +115,13 @@ public record JobLifecycle(
         };
     }
 
-    /** Just after an outage, a run that appears to be running may have ended, and be about to record its result. */
+    /**
+     * Returns whether this invocation may have been delayed by a PostgreSQL outage. An earlier run that ended during
+     * the outage still appears to be running, so it gets time to record its result before this invocation is skipped.
+     */
     private boolean mayFollowOutage(Waiting waiting, long now) {
-        var waited = maxWait()
-                .plus(waiting.deadline().extension())
-                .minus(waiting.giveUpAt().remaining(now));
+        var allowedWait = maxWait().plus(waiting.deadline().extension());
+        var waited = allowedWait.minus(waiting.giveUpAt().remaining(now));
         boolean wasDelayed =
                 waiting.failure().isPresent() || waiting.overlap().isPresent() || waited.compareTo(USUAL_WAIT) > 0;
         return outageLimit.isPositive() && wasDelayed;
@@ -146,8 +148,7 @@ public record JobLifecycle(
     private JobEnding reasonToGiveUp(Waiting waiting, Observed observed) {
         if (waiting.overlap().isPresent()) {
             return new JobEnding.Skipped(
-                    RunDecision.SkipReason.STILL_RUNNING,
-                    waiting.overlap().get().run());
+                    SkipReason.STILL_RUNNING, waiting.overlap().get().run());
         }
         if (observed.trust().isEmpty() && !observed.otherLeader()) {
             return new JobEnding.NoLeader(maxWait());
@@ -175,7 +176,7 @@ public record JobLifecycle(
         var stopReason = run.stopReason().orElseGet(() -> stopReason(timedOut, goal));
         var result = resultIfGone(run, event, stopReason);
         return switch (step.state().phase()) {
-            // Unlike a daemon, a job is restarted only after a failure.
+            // ProgramLifecycle would restart the program, but a job that has succeeded is complete.
             case ProgramState.BackingOff _
             when result instanceof RunResult.Exited exited && exited.exitCode() == 0 ->
                 recordResult(run, result, step, goal, now);
@@ -188,7 +189,7 @@ public record JobLifecycle(
             case ProgramState.Terminating _, ProgramState.Killing _ ->
                 stay(run, goal, step, run.timeoutAt(), Optional.of(stopReason));
             case ProgramState.Abandoned abandoned -> new Step(new ProgramState(abandoned, goal), step.commands());
-            // A daemon would wait for its next start here. Its commands are dropped, so the release stays blocked.
+            // The job is gone. A long-running program would wait for its next start, but a job has none.
             case ProgramState.Idle _,
                     ProgramState.ReadingHistory _,
                     ProgramState.Failed _,
@@ -197,6 +198,7 @@ public record JobLifecycle(
         };
     }
 
+    /** Drops the step's commands other than the overrun report, so the term is held until the result is stored. */
     private Step recordResult(InRun run, RunResult result, Step step, Goal goal, long now) {
         var commands = Stream.concat(
                 step.commands().stream().filter(ProgramCommand.ReportOverrun.class::isInstance),
@@ -232,7 +234,7 @@ public record JobLifecycle(
     }
 
     private static RunResult resultIfGone(InRun run, ProgramEvent event, RunResult stopReason) {
-        // With failures, this start is a restart, so the job has run before.
+        // The job has never run if it is still at its first start. A start that follows a failure is a restart.
         if (run.program() instanceof ProgramState.Starting starting
                 && starting.failures().count() == 0) {
             return new RunResult.NotStarted();
@@ -249,7 +251,7 @@ public record JobLifecycle(
     private static Step stay(
             InRun run, Goal goal, Step step, Optional<Deadline> timeoutAt, Optional<RunResult> stopReason) {
         var next = new InRun(run.term(), step.state().phase(), timeoutAt, stopReason);
-        // A job never hands over, because the next leader must not start it again.
+        // A reported failure can cause a handover, but the next leader must not start the job again.
         var commands = step.commands().stream().filter(command -> !(command instanceof ProgramCommand.ReportFailure));
         return new Step(new ProgramState(next, goal), commands.toList());
     }

@@ -27,7 +27,7 @@ public sealed interface Program {
     record Daemon(int exitCode) implements Program {}
 
     /**
-     * A job's first process has exited on its own. Any remaining processes may be finishing its work, such as
+     * A job's main process has exited on its own. Any remaining processes may be finishing its work, such as
      * delivering mail, and do not affect the exit code.
      *
      * @param stopAt when their grace period ends
@@ -37,7 +37,7 @@ public sealed interface Program {
     /** The main process has exited. Any remaining processes do not affect the exit code. */
     record Finished(int exitCode) implements Program {}
 
-    /** Returns what is known about the program after an event. */
+    /** Applies the changes that hold even while the program is being stopped. {@link Supervision} makes the others. */
     default Program after(Event event) {
         return switch (this) {
             case Spawning _ when event instanceof Event.Spawned(var pid) -> new Foreground(pid);

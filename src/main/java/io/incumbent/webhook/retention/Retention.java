@@ -36,7 +36,7 @@ final class Retention implements RetentionJob {
 
     static final int MAX_BATCH_SIZE = 500;
 
-    /** Ends the sweep if this instance is no longer the leader. */
+    /** The result if this instance is no longer the leader. It has no next ID, which ends the sweep. */
     private static final Batch EMPTY_FINAL_BATCH = new Batch(0, 0, Optional.empty());
 
     private static final Duration MIN_PAUSE = Duration.ofMillis(20);
@@ -78,7 +78,8 @@ final class Retention implements RetentionJob {
 
     /** Deletes all expired signals and returns their number. */
     int sweep(StopCheck stopCheck) throws InterruptedException {
-        // The database clock decides which rows have expired. The local clock only limits the range to scan.
+        // IDs are ordered by time, so only those below beforeId can have expired. The local clock only limits this
+        // range. The database clock decides which rows are deleted.
         var beforeId = SignalIds.lowerBound(Clock.systemUTC().instant().minus(shortestRetention()));
         var afterId = Optional.of(SignalIds.lowerBound(Instant.EPOCH));
         int batchSize = MAX_BATCH_SIZE;
@@ -97,8 +98,8 @@ final class Retention implements RetentionJob {
             } else {
                 break; // The next sweep retries.
             }
-            long batchNanos = System.nanoTime() - startedAt;
-            var pause = Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), batchNanos));
+            var batchTime = Duration.ofNanos(System.nanoTime() - startedAt);
+            var pause = Durations.max(MIN_PAUSE, batchTime);
             if (afterId.isPresent() && stopCheck.awaitStop(pause)) {
                 break;
             }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps the election's connection pool, keeps it small, and tracks how long it has been exhausted.
  *
- * <p>The election's calls are short but often start at the same moment. A call therefore waits briefly for the others
- * to finish, which is usually faster than a login. After that wait, it uses another connection, so a slow or hung call
- * delays the others only by that wait and a login. A call also waits if a spare connection is open, because calls that
- * keep starting together would otherwise prevent that connection from ever being closed as idle.
+ * <p>The election's calls are short but often start at the same moment. So that they share one connection, a call waits
+ * briefly for the others to finish, which is usually faster than opening a connection. If they take longer, it uses
+ * another connection, so a hung call delays it only by that wait and a login. It waits even if a spare connection is
+ * already open, because that connection would otherwise stay in use and never be closed as idle.
  */
 public final class MonitoredPool {
 

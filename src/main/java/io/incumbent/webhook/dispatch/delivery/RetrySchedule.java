@@ -53,8 +53,8 @@ public class RetrySchedule implements Expiry {
     }
 
     /**
-     * Returns the outcome of a failed attempt. The delay is shortened if necessary, so that the last attempt happens
-     * when the signal reaches its maximum age, or shortly before if it would expire unsent at that age.
+     * Returns the outcome of a failed attempt. The delay is shortened if necessary, so that the last attempt happens at
+     * the signal's maximum age. With {@link Expire#ALWAYS}, the signal expires then, so it happens shortly before.
      *
      * @param retryAge the time from when the signal was stored or last retried manually until the attempt began
      * @param attemptDuration the time since the attempt began
@@ -84,7 +84,7 @@ public class RetrySchedule implements Expiry {
     private Optional<Duration> delayBeforeExpiry(Duration remainingAtStart, Duration attemptDuration, Duration delay) {
         var margin = Durations.min(FINAL_MARGIN, config.maxAge().dividedBy(2));
         var remaining = remainingAtStart.minus(attemptDuration);
-        var untilMargin = remaining.minus(Durations.min(margin, remaining));
+        var untilMargin = Durations.max(remaining.minus(margin), Duration.ZERO);
         boolean beganWithinMargin = remainingAtStart.compareTo(margin) <= 0;
         var nextDelay = beganWithinMargin ? delay : Durations.min(delay, untilMargin);
         return nextDelay.compareTo(remaining) < 0 ? Optional.of(nextDelay) : Optional.empty();

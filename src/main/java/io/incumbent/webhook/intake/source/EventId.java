@@ -54,7 +54,10 @@ public record EventId(List<List<Location>> alternatives) {
         return start >= 0 && id.indexOf("}}", start) >= 0;
     }
 
-    /** A batch is identified by the IDs of all of its events, so it has no ID if any event lacks one. */
+    /**
+     * Returns the ID at one location. If the body is a batch of events, a body field has one value for each event. The
+     * ID is then a hash of all the values, and there is none if any event lacks one.
+     */
     private static Optional<String> valueAt(Location location, RequestValues request) {
         if (!(location instanceof Location.BodyField)) {
             return request.firstNonBlank(location);
