@@ -22,14 +22,16 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
     /** Returns the failures after one more, which occurred {@code age} ago and is the latest. */
     public RecentFailures plus(Duration age, boolean quick) {
         var timeBetweenFailures = sinceLatest.minus(age);
-        var earlier = timeBetweenFailures.compareTo(WorkFailure.MEMORY) < 0 ? this : NONE;
+        var earlier = timeBetweenFailures.compareTo(WorkFailure.FORGET_AFTER) < 0 ? this : NONE;
         return new RecentFailures(earlier.count + 1, quick ? earlier.quickInARow + 1 : 0, age);
     }
 
     /** Returns the failures that are still remembered after more time has elapsed. */
     public RecentFailures after(Duration elapsed) {
         var age = sinceLatest.plus(elapsed);
-        return count > 0 && age.compareTo(WorkFailure.MEMORY) < 0 ? new RecentFailures(count, quickInARow, age) : NONE;
+        return count > 0 && age.compareTo(WorkFailure.FORGET_AFTER) < 0
+                ? new RecentFailures(count, quickInARow, age)
+                : NONE;
     }
 
     public boolean hasReachedLimit() {

@@ -20,7 +20,7 @@ public record WorkFailure(Term term, Cause cause, OptionalInt exitCode) {
     public static final Duration EARLY_EXIT_TIME = Duration.ofSeconds(10);
 
     /** Failures are forgotten after this long without another one. */
-    public static final Duration MEMORY = Duration.ofHours(1);
+    public static final Duration FORGET_AFTER = Duration.ofHours(1);
 
     public enum Cause {
         /** The program exited with an error. */

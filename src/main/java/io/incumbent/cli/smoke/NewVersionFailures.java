@@ -26,12 +26,12 @@ final class NewVersionFailures {
     private final Map<Long, Integer> leaderRestartsByTerm = new HashMap<>();
     private final Map<String, Long> failureCountByInstance = new HashMap<>();
 
-    private long reportedDuringCheck;
+    private long reportedCount;
     private boolean anyFailed;
 
     // Descriptions of failures, oldest first. They are sets, because every poll returns the same terms again.
-    private final Set<String> duringCheck = new LinkedHashSet<>();
-    private final Set<String> recentTerms = new LinkedHashSet<>();
+    private final Set<String> failuresDuringCheck = new LinkedHashSet<>();
+    private final Set<String> recentFailedTerms = new LinkedHashSet<>();
 
     /** The newest ended term in the first history that was read. */
     private OptionalLong lastTermEndedBeforeCheck = OptionalLong.empty();
@@ -46,12 +46,13 @@ final class NewVersionFailures {
         anyFailed |= replica.failureCount() > 0 || pod.restarts() > 0;
         var previousCount = failureCountByInstance.put(replica.instance(), replica.failureCount());
         if (previousCount != null) {
-            reportedDuringCheck += replica.failureCount() - previousCount;
+            reportedCount += replica.failureCount() - previousCount;
         }
         if (replica.isLeader()) {
             var previousRestarts = leaderRestartsByTerm.put(replica.leaderTerm(), pod.restarts());
             if (previousRestarts != null && previousRestarts < pod.restarts()) {
-                duringCheck.add("a container of pod " + pod.name() + " restarted (restart " + pod.restarts() + ")");
+                failuresDuringCheck.add(
+                        "a container of pod " + pod.name() + " restarted (restart " + pod.restarts() + ")");
             }
         }
     }
@@ -71,37 +72,37 @@ final class NewVersionFailures {
             if (FAILURE_REASONS.contains(entry.path("whyLost").asText())
                     && newPods.stream().anyMatch(pod -> pod.uid().equals(podUid))) {
                 if (entry.path("term").asLong() > baseline) {
-                    duringCheck.add(describe(entry));
+                    failuresDuringCheck.add(describe(entry));
                 }
                 if (Instant.parse(entry.path("to").asText()).plus(RECENT).isAfter(now)) {
-                    recentTerms.add(describe(entry));
+                    recentFailedTerms.add(describe(entry));
                 }
             }
         }
     }
 
-    boolean isNewInstance(String instance) {
+    boolean runsNewVersion(String instance) {
         return podUidByInstance.containsKey(instance);
     }
 
     /** Returns how many failures the instances have reported during the check, whether or not they ended a term. */
-    long reportedDuringCheck() {
-        return reportedDuringCheck;
+    long reportedCount() {
+        return reportedCount;
     }
 
     /** Returns whether a replica of the new version has ever reported a failure or had a container restarted. */
-    boolean hasAny() {
+    boolean anyReplicaHasFailed() {
         return anyFailed;
     }
 
     /** Returns the terms that failed during the check, and the restarts in the leader's pod. */
-    List<String> duringCheck() {
-        return List.copyOf(duringCheck);
+    List<String> failuresDuringCheck() {
+        return List.copyOf(failuresDuringCheck);
     }
 
     /** Returns the terms that failed during the check or shortly before it. */
-    List<String> recentTerms() {
-        return List.copyOf(recentTerms);
+    List<String> recentFailedTerms() {
+        return List.copyOf(recentFailedTerms);
     }
 
     private static String describe(JsonNode entry) {

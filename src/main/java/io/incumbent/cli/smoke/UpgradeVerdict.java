@@ -50,13 +50,13 @@ final class UpgradeVerdict {
 
     /** @param historyError why the history could not be read in this poll, if it could not */
     Result judge(List<Replica> replicas, boolean rolloutComplete, Optional<String> historyError, long polledAt) {
-        var describedFailures = failures.duringCheck(); // Failed terms and restarts of the leader's containers.
+        var describedFailures = failures.failuresDuringCheck(); // Failed terms and restarts of the leader's containers.
         if (describedFailures.size() >= FAILURE_LIMIT) {
             return new Result.Failed("the new version keeps failing: " + String.join("; ", describedFailures));
         }
         // A failure need not end a term. It then shows only in the instances' counters, without a description.
-        boolean failing = failures.hasAny() && replicas.stream().anyMatch(Replica::reportsFailingWork);
-        if (failing && failures.reportedDuringCheck() >= FAILURE_LIMIT) {
+        boolean failing = failures.anyReplicaHasFailed() && replicas.stream().anyMatch(Replica::reportsFailingWork);
+        if (failing && failures.reportedCount() >= FAILURE_LIMIT) {
             return new Result.Failed("the new version keeps failing. Run 'incumbent status' to see the causes.");
         }
         var leader = replicas.stream().filter(Replica::isWorking).findFirst();
@@ -72,7 +72,7 @@ final class UpgradeVerdict {
     private boolean isStandbyOfAnotherRelease(Replica replica) {
         return replica.isHealthyStandby()
                 && replica.leaderTerm() > 0
-                && !failures.isNewInstance(replica.leaderInstance());
+                && !failures.runsNewVersion(replica.leaderInstance());
     }
 
     private Result judgeLeader(Replica leader, boolean failing, long polledAt) {
@@ -96,9 +96,9 @@ final class UpgradeVerdict {
             return new Result.Pending(historyError.get());
         }
         var leader = standbys.getFirst().leaderInstance();
-        if (!failures.recentTerms().isEmpty()) {
+        if (!failures.recentFailedTerms().isEmpty()) {
             return new Result.Failed("the new version failed, and " + leader + " in another release took over: "
-                    + failures.recentTerms().getLast());
+                    + failures.recentFailedTerms().getLast());
         }
         return new Result.Passed("all new pods have been healthy standbys for " + DurationText.of(stableTime)
                 + ". Their work was not tested, because the leader " + leader + " is in another release.");
@@ -151,7 +151,9 @@ final class UpgradeVerdict {
     }
 
     private String latestFailure() {
-        var known = failures.duringCheck().isEmpty() ? failures.recentTerms() : failures.duringCheck();
+        var known = failures.failuresDuringCheck().isEmpty()
+                ? failures.recentFailedTerms()
+                : failures.failuresDuringCheck();
         return known.isEmpty() ? "" : ". Latest failure: " + known.getLast();
     }
 }

@@ -119,7 +119,7 @@ final class HandoverTransition {
     /** Waits for the successor to prepare, or to accept after the drain. Only the first of these can be skipped. */
     private void awaitReply(Phase.AwaitingReply awaiting, boolean due) {
         boolean termEnded = !draft.holds(awaiting.request().term());
-        if (!awaiting.isDrained() && (termEnded || draft.skipsWaits())) {
+        if (!awaiting.isNomination() && (termEnded || draft.skipsWaits())) {
             successors.endSearchWithoutSuccessor(awaiting.search());
         } else if (termEnded) {
             onTermEnded();

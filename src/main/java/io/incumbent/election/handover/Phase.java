@@ -19,7 +19,7 @@ sealed interface Phase {
             case AwaitingStandby _ -> "a standby to confirm that it is available";
             case Draining _ -> "the work in progress to finish";
             case AwaitingStop _ -> "the application to stop its work";
-            case AwaitingReply it when it.isDrained() -> it.request().successor() + " to accept its nomination";
+            case AwaitingReply it when it.isNomination() -> it.request().successor() + " to accept its nomination";
             case AwaitingReply it -> it.request().successor() + " to prepare for the handover";
             case AwaitingRouting it ->
                 "a readiness probe to reach " + it.nomination().successor();
@@ -97,8 +97,8 @@ sealed interface Phase {
     record AwaitingReply(Search search, HandoverMessage request, long sentAt, Deadline giveUpAt, Deadline until)
             implements Timed {
 
-        /** Returns whether the request is the nomination, which is sent only after the work has been drained. */
-        boolean isDrained() {
+        /** The nomination is sent only after the work has been drained. */
+        boolean isNomination() {
             return request.kind() == HandoverMessage.Kind.NOMINATED;
         }
     }

@@ -114,7 +114,10 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
 
     void onReply(Phase.AwaitingReply awaiting, HandoverMessage reply) {
         switch (reply.kind()) {
-            case PREPARED -> draft.drain(awaiting.search(), Optional.of(new Successor(reply.successor(), true)));
+            case PREPARED ->
+                draft.drain(
+                        awaiting.search(),
+                        Optional.of(new Successor(reply.successor(), /* supportsPreparation= */ true)));
             case ACCEPTED -> {
                 if (machine.readinessTimeout().isPositive()) {
                     draft.phase =
@@ -144,14 +147,14 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
     /** Looks for another standby. Unless the request is forced, one more query is sent even after the deadline. */
     private void onSuccessorFailed(Phase.AwaitingReply awaiting, String problem) {
         var failed = awaiting.request().successor();
-        var search =
-                awaiting.search().withFailure(new Search.Failure(failed, failed + " " + problem, awaiting.isDrained()));
-        if (awaiting.isDrained() && isOutOfTime(search)) {
+        var search = awaiting.search()
+                .withFailure(new Search.Failure(failed, failed + " " + problem, awaiting.isNomination()));
+        if (awaiting.isNomination() && isOutOfTime(search)) {
             // No search follows, so do not restart the work.
             draft.stepDown(awaiting.request().term(), Optional.empty());
             return;
         }
-        if (awaiting.isDrained()) {
+        if (awaiting.isNomination()) {
             draft.emit(new HandoverCommand.ResumeWork());
         }
         if (canQuery() && !isOutOfTime(search)) {

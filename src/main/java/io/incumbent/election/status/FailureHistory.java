@@ -84,7 +84,7 @@ record FailureHistory(WorkSnapshot snapshot) {
     }
 
     private boolean isForgotten(Failure failure) {
-        return failure.failedAt().plus(WorkFailure.MEMORY).isBefore(snapshot.now());
+        return failure.failedAt().plus(WorkFailure.FORGET_AFTER).isBefore(snapshot.now());
     }
 
     private static boolean isEarlyExit(Failure failure) {

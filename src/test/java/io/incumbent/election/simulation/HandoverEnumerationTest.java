@@ -82,8 +82,8 @@ class HandoverEnumerationTest {
             new CoreMutant(
                             "steps down for a nominee that never accepted",
                             "handover/SuccessorTransitions",
-                            "if (awaiting.isDrained() && isOutOfTime(search)) {",
-                            "if (awaiting.isDrained()) { draft.stepDownFor(awaiting.request()); return; } if (false) {",
+                            "if (awaiting.isNomination() && isOutOfTime(search)) {",
+                            "if (awaiting.isNomination()) { draft.stepDownFor(awaiting.request()); return; } if (false) {",
                             Invariant.P7_SUCCESSOR_ACCEPTED),
                     Kind.STEP_DOWN,
             new CoreMutant(
@@ -104,7 +104,7 @@ class HandoverEnumerationTest {
                             "restarts the wait for a standby after a failed nomination",
                             "handover/SuccessorTransitions",
                             "if (canQuery() && !isOutOfTime(search)) {",
-                            "if (awaiting.isDrained()) { startSearch(); }"
+                            "if (awaiting.isNomination()) { startSearch(); }"
                                     + " else if (canQuery() && !isOutOfTime(search)) {",
                             Invariant.HANDOVER_TIME_LIMIT),
                     Kind.SHUTDOWN_WITH_LATE_STANDBY,

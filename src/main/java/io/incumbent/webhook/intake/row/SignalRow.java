@@ -44,7 +44,7 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
         return new SignalRow(id, signal.withKey(key), arrival, arrivedAt);
     }
 
-    public SignalRow onClock(LongFunction<Instant> databaseTime) {
+    public SignalRow withDatabaseTime(LongFunction<Instant> databaseTime) {
         return new SignalRow(id, signal, arrival, arrival.map(known -> databaseTime.apply(known.nanos())));
     }
 

@@ -55,7 +55,8 @@ class BatchTransaction {
             return insert.store(connection, batch, term);
         }
         var reading = clock.read(connection);
-        var rows = batch.stream().map(row -> row.onClock(reading::timeAt)).toList();
+        var rows =
+                batch.stream().map(row -> row.withDatabaseTime(reading::timeAt)).toList();
         var delay = lockOrderAndGetDelay(connection, rows, reading.uptime());
         var filtered = resends.apply(connection, rows);
         var outcomes = insertExceptResends(connection, rows, filtered.duplicates(), term);
