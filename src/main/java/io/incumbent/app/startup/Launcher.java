@@ -21,15 +21,13 @@ import java.util.function.ToIntFunction;
 @Singleton
 public class Launcher implements QuarkusApplication {
 
-    private record Request(RunMode mode, Optional<ProgramOptions> program, IntSupplier command) {}
+    private record Request(RunMode mode, Optional<ProgramOptions> program, Optional<IntSupplier> command) {}
 
-    private static final IntSupplier NO_COMMAND = () -> 0;
-
-    private static volatile Request request = new Request(RunMode.SERVE, Optional.empty(), NO_COMMAND);
+    private static volatile Request request = new Request(RunMode.SERVE, Optional.empty(), Optional.empty());
 
     /** Runs an instance or an observer until it is stopped. */
     public static void serve(RunMode mode, Optional<ProgramOptions> program, BiConsumer<Integer, Throwable> onExit) {
-        request = new Request(mode, program, NO_COMMAND);
+        request = new Request(mode, program, Optional.empty());
         Quarkus.run(null, onExit);
     }
 
@@ -40,17 +38,15 @@ public class Launcher implements QuarkusApplication {
      */
     public static <T> void runCommand(
             RunMode mode, Class<T> bean, ToIntFunction<? super T> command, BiConsumer<Integer, Throwable> onExit) {
-        request = new Request(
-                mode,
-                Optional.empty(),
-                () -> command.applyAsInt(CDI.current().select(bean).get()));
+        IntSupplier call = () -> command.applyAsInt(CDI.current().select(bean).get());
+        request = new Request(mode, Optional.empty(), Optional.of(call));
         StartupSettings.disableHttp();
         Quarkus.run(Launcher.class, onExit);
     }
 
     @Override
     public int run(String... arguments) {
-        return request.command().getAsInt();
+        return request.command().orElseThrow().getAsInt();
     }
 
     @Produces

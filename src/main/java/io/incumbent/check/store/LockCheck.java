@@ -45,18 +45,18 @@ final class LockCheck {
 
     /** Returns the transactions that keep their lock for the whole wait, and were seen blocking at least once. */
     private static List<LockHolder> findBlockers(Connection connection, String group) throws SQLException {
-        var remaining = LockHolders.read(connection, group); // The initial holders that have kept their lock so far.
-        var blocking = new HashSet<String>();
-        for (long polls = MAX_WAIT.dividedBy(POLL_INTERVAL); polls > 0 && !remaining.isEmpty(); polls--) {
+        var stillHolding = LockHolders.read(connection, group);
+        var seenBlocking = new HashSet<String>();
+        for (long polls = MAX_WAIT.dividedBy(POLL_INTERVAL); polls > 0 && !stillHolding.isEmpty(); polls--) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            var keys = remaining.stream().map(LockHolder::key).toList();
-            remaining = LockHolders.read(connection, group).stream()
+            var keys = stillHolding.stream().map(LockHolder::key).toList();
+            stillHolding = LockHolders.read(connection, group).stream()
                     .filter(holder -> keys.contains(holder.key()))
                     .toList();
-            remaining.stream().filter(LockCheck::isBlocking).forEach(holder -> blocking.add(holder.key()));
+            stillHolding.stream().filter(LockCheck::isBlocking).forEach(holder -> seenBlocking.add(holder.key()));
         }
-        return remaining.stream()
-                .filter(holder -> blocking.contains(holder.key()))
+        return stillHolding.stream()
+                .filter(holder -> seenBlocking.contains(holder.key()))
                 .toList();
     }
 

@@ -1,8 +1,10 @@
 package io.incumbent.cli.output;
 
 import io.incumbent.platform.logging.LogText;
+import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Formats rows as aligned columns that fit a terminal. The first column is never truncated, because it contains the IDs
@@ -28,8 +30,8 @@ public final class TextTable {
     /** Renders the table. Output to a pipe or a file is not truncated. */
     @Override
     public String toString() {
-        var console = System.console();
-        return render(console != null && console.isTerminal());
+        var terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+        return render(terminal.isPresent());
     }
 
     String render(boolean fitTerminal) {

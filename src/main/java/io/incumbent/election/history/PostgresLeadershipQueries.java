@@ -11,7 +11,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.logging.Filter;
 
 /** Implements the leadership queries on PostgreSQL. */
 @Singleton

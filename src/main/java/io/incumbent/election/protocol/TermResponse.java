@@ -22,12 +22,13 @@ public sealed interface TermResponse {
     record Reserved(Duration remaining) implements TermResponse {}
 
     /**
-     * PostgreSQL has been promoted since the term was last granted, so it may have lost later terms. The request would
-     * have been granted if it had confirmed the server's new timeline. {@link Continuity} decides when it may do so.
+     * The term was not granted, because PostgreSQL has been promoted since the last grant and may have lost later
+     * terms. The bid must first rule out that the leader of a lost term is still active (see {@link Continuity}), and
+     * then repeat the request with the server's new timeline.
      *
      * @param timeline the server's timeline
      * @param witness identifies the Redis primary that had granted the lease when the term was stored
-     * @param remaining the time until a claim succeeds even if Redis cannot vouch that no term was lost
+     * @param remaining the time until any lost term has expired. A claim then succeeds without evidence from Redis.
      */
     record Inherited(long timeline, Optional<String> witness, Duration remaining) implements TermResponse {}
 

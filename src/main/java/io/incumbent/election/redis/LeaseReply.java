@@ -106,8 +106,8 @@ record LeaseReply(List<String> fields) {
     }
 
     /**
-     * Returns a copy of this reply with the lease's value and remaining time taken from {@code other}. This is for a Redis
-     * that keeps the two keys on different nodes. The copy has no epoch, which says nothing about the other node.
+     * Returns a copy of this reply with the lease's value and remaining time taken from {@code other}. This is for a
+     * Redis that keeps the two keys on different nodes. The copy has no epoch, which says nothing about the other node.
      */
     LeaseReply withLeaseFrom(LeaseReply other) {
         var merged = new ArrayList<>(fields);

@@ -64,11 +64,12 @@ public record LeadershipStateReader(
                 role instanceof Role.Leader self && isRenewalOverdue(self, now));
     }
 
-    /** A store's trust runs from when its last granted renewal was sent, so the used part is that renewal's age. */
+    /** Returns whether either store should have granted another renewal by now. */
     private boolean isRenewalOverdue(Role.Leader self, long now) {
-        var sinceOldestGrant =
-                timing.trust().minus(self.leaseTrust().earlier(self.termTrust()).remaining(now));
-        return sinceOldestGrant.compareTo(timing.renewInterval().plus(timing.callTimeout())) > 0;
+        var remaining = self.leaseTrust().earlier(self.termTrust()).remaining(now);
+        var renewalAge = timing.trust().minus(remaining); // A renewal is valid for trust() from when it was sent.
+        var maxAge = timing.renewInterval().plus(timing.callTimeout());
+        return renewalAge.compareTo(maxAge) > 0;
     }
 
     private boolean isRidingThrough(Role role, long now) {

@@ -99,7 +99,7 @@ public final class TimeLimitedCalls implements StoreCalls {
         var code = new AtomicReference<>("timeout"); // A very short timeout or an interrupt skips onFailure.
         Consumer<Throwable> onFailure = cause -> {
             code.set(messageFor(store).kind(cause).code());
-            if (!hasLoggedOutage(store)) {
+            if (!isUnreachable(store)) {
                 log.recordFailure(cause);
             }
         };
@@ -112,7 +112,7 @@ public final class TimeLimitedCalls implements StoreCalls {
     }
 
     /** For {@link Store#READ_BACK}, an outage of PostgreSQL counts, because it also explains a failed read-back. */
-    private boolean hasLoggedOutage(Store store) {
+    private boolean isUnreachable(Store store) {
         return status(store == Store.REDIS ? Store.REDIS : Store.POSTGRES)
                 .filter(status -> !status.reachable())
                 .isPresent();

@@ -18,7 +18,7 @@ public final class Alarm {
 
     // The layout of struct sigevent on 64-bit Linux.
     private static final int SIGEVENT_INTS = 16;
-    private static final int SIGEV_SIGNO = 2;
+    private static final int SIGNAL_NUMBER_INDEX = 2;
 
     private final int descriptor;
     private final OptionalLong resumeTimer;
@@ -32,7 +32,7 @@ public final class Alarm {
     private static OptionalLong createResumeTimer() {
         try (var arena = Arena.ofConfined()) {
             var event = arena.allocate(ValueLayout.JAVA_INT, SIGEVENT_INTS);
-            event.setAtIndex(ValueLayout.JAVA_INT, SIGEV_SIGNO, Kernel.SIGCONT);
+            event.setAtIndex(ValueLayout.JAVA_INT, SIGNAL_NUMBER_INDEX, Kernel.SIGCONT);
             var timer = arena.allocate(ValueLayout.JAVA_LONG);
             boolean created = Libc.TIMER_CREATE.exists()
                     && Libc.TIMER_CREATE.call(Kernel.CLOCK_BOOTTIME, event.address(), timer.address()) == 0;

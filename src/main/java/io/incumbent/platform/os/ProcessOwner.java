@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Signals a process that has switched to another user. Containers often have CAP_SETUID, so that their entrypoint can
- * drop its privileges, but not CAP_KILL. CAP_SETUID also lets a thread send the signal as that user.
+ * Sends a Unix signal to a process that has switched to another user. Containers often have CAP_SETUID, so that their
+ * entrypoint can drop its privileges, but not CAP_KILL. CAP_SETUID also lets a thread send the signal as that user.
  */
 public final class ProcessOwner {
 

@@ -232,8 +232,8 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
                 var next = onExitedOnItsOwn(running, exitCode, now).precededBy(new ProgramCommand.UnblockRelease());
                 yield isExpected(exitCode)
                         ? next
-                        : next.precededBy(
-                                new ProgramCommand.ReportFailure(failure(running.term(), exitCode), policy.mayRestart()));
+                        : next.precededBy(new ProgramCommand.ReportFailure(
+                                failure(running.term(), exitCode), policy.mayRestart()));
             }
             // The supervisor enforces the stop timeout shortly before killAt, so an exit that late was forced.
             case Terminating(var term, var killAt)

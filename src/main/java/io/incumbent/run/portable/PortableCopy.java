@@ -49,7 +49,8 @@ public final class PortableCopy {
         if (copy.libraries().toString().matches("(?s).*[:;$].*")) {
             throw new IOException("libraries cannot be loaded from a path with :, ; or $. Specify another directory.");
         }
-        var isolatedLibc = LibraryIsolation.isolateLibc(libraries.getOrDefault(LIBC, loader));
+        var libc = libraries.getOrDefault(LIBC, loader); // Without glibc, the next line rejects the loader.
+        var isolatedLibc = LibraryIsolation.isolateLibc(libc);
         var isolatedLoader = LibraryIsolation.isolateLoader(loader);
         try {
             createDirectories(copy.libraries());

@@ -118,7 +118,7 @@ final class ClaimSchedule {
      * @param capacity the handler's free capacity, including the slots that active claims have reserved
      */
     synchronized Optional<PlannedClaim> next(Capacity capacity, long now) {
-        int max = Math.min(batchSize, capacity.total() - reservedSlots);
+        int max = availableSlots(capacity);
         int maxRetries = availableRetrySlots(capacity);
         boolean hasWaited = lingerDeadline(max).hasPassed(now) && backoffDeadline.hasPassed(now);
         int maxActiveClaims = lastClaimFull ? parallelClaims : 1;
@@ -133,11 +133,7 @@ final class ClaimSchedule {
         nextPoll = Deadline.after(pollInterval, now);
         lastClaimNanos = now;
 
-        int maxShare = Math.min(ClaimRequest.randomlyRoundedHalf(max), maxRetries);
-        int retryShare = Math.clamp(capacity.retryShare() - reservedRetries, 0, maxShare);
-        var request = capacity.probing()
-                ? probeRequest(max, maxRetries)
-                : new ClaimRequest(max, maxRetries, retryShare, /* newestFirst= */ false);
+        var request = capacity.probing() ? probeRequest(max, maxRetries) : regularRequest(capacity, max, maxRetries);
         activeClaims++;
         reservedSlots += request.max();
         reservedRetries += request.maxRetries();
@@ -151,9 +147,19 @@ final class ClaimSchedule {
         return Deadline.after(4 * size > fullClaimSize ? SHORT_LINGER : LINGER, lastClaimNanos);
     }
 
+    private int availableSlots(Capacity capacity) {
+        return Math.min(batchSize, capacity.total() - reservedSlots);
+    }
+
     private int availableRetrySlots(Capacity capacity) {
-        int max = Math.min(batchSize, capacity.total() - reservedSlots);
-        return Math.clamp(capacity.retries() - reservedRetries, 0, Math.max(0, max));
+        return Math.clamp(capacity.retries() - reservedRetries, 0, Math.max(0, availableSlots(capacity)));
+    }
+
+    /** Even if fresh signals are waiting, retries get their unreserved share, up to half of the claim. */
+    private ClaimRequest regularRequest(Capacity capacity, int max, int maxRetries) {
+        int maxShare = Math.min(ClaimRequest.randomlyRoundedHalf(max), maxRetries);
+        int retryShare = Math.clamp(capacity.retryShare() - reservedRetries, 0, maxShare);
+        return new ClaimRequest(max, maxRetries, retryShare, /* newestFirst= */ false);
     }
 
     /**

@@ -83,7 +83,8 @@ class HandoverEnumerationTest {
                             "steps down for a nominee that never accepted",
                             "handover/SuccessorTransitions",
                             "if (awaiting.isNomination() && isOutOfTime(search)) {",
-                            "if (awaiting.isNomination()) { draft.stepDownFor(awaiting.request()); return; } if (false) {",
+                            "if (awaiting.isNomination()) { draft.stepDownFor(awaiting.request()); return; }"
+                                    + " if (false) {",
                             Invariant.P7_SUCCESSOR_ACCEPTED),
                     Kind.STEP_DOWN,
             new CoreMutant(

@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.postgresql.Driver;
@@ -38,10 +39,10 @@ final class LoginSettings {
     static final String IGNORE_URL_CREDENTIALS = "incumbent.ignoreUrlCredentials";
 
     /**
-     * Resets two parameters to their usual values, because a URL that was written for another application may change
-     * them. The statements of one round trip would then be neither one transaction nor durable.
+     * Incumbent sends several statements in one round trip, and relies on them running as one durable transaction.
+     * With other values of these parameters, the driver would split the round trip, so they override the URL.
      */
-    private static final String SINGLE_ROUND_TRIPS = "stringtype=varchar&preferQueryMode=extended";
+    private static final String REQUIRED_PARAMETERS = "stringtype=varchar&preferQueryMode=extended";
 
     private final String jdbcUrl;
     private final Properties defaults; // The driver properties of the data source, before the merge.
@@ -126,11 +127,12 @@ final class LoginSettings {
                 .filter(this::isSet)
                 .map(property -> property.getName() + "=" + URLEncoder.encode(value(property), UTF_8));
         var query = String.join("&", Stream.concat(kept, tls).toList());
-        // prepareThreshold=0 turns named prepared statements off. PoolerCheck applies directThreshold instead if it
-        // finds no pooler. A configured threshold of -1 counts as 1, because it would split round trips.
+        // A pooler may not support named prepared statements, so prepareThreshold=0 turns them off at first. If
+        // PoolerCheck finds no pooler, it applies the configured threshold. The value -1 (always prepare) would split
+        // round trips, so it is replaced by 1.
         int directThreshold = Math.abs(PREPARE_THRESHOLD.getInt(properties));
         return "%s?%s&%s&prepareThreshold=0&%s=%d"
-                .formatted(location, query, SINGLE_ROUND_TRIPS, LoginDriver.DIRECT_THRESHOLD, directThreshold);
+                .formatted(location, query, REQUIRED_PARAMETERS, LoginDriver.DIRECT_THRESHOLD, directThreshold);
     }
 
     /** Drops credentials and the parameters that {@link #address} adds itself. */
@@ -155,17 +157,25 @@ final class LoginSettings {
                         .formatted(property.getName(), urlKey, property.getName(), property.getOrDefault(defaults)));
             }
         }
-        var unused = new ArrayList<String>();
-        Stream.of(SSL_ROOT_CERT, SSL_CERT, SSL_KEY).filter(this::isSet).forEach(file -> unused.add(file.getName()));
-        if (mode != protection()) { // The socket factory skips the verification that the mode calls for.
-            unused.add("sslmode=" + mode.value);
-        }
-        if (!unused.isEmpty() && (mode == SslMode.DISABLE || hasCustomFactory())) {
-            var cause = mode == SslMode.DISABLE ? "sslmode=disable" : "sslfactory";
-            warnings.add("%s overrides %s for %s. Remove %s to verify the server."
-                    .formatted(cause, String.join(", ", unused), urlKey, cause));
-        }
+        warningAboutIgnoredTlsSettings(urlKey).ifPresent(warnings::add);
         return warnings;
+    }
+
+    /** The driver ignores the certificate files without TLS, and also with a custom socket factory. */
+    private Optional<String> warningAboutIgnoredTlsSettings(String urlKey) throws SQLException {
+        if (mode != SslMode.DISABLE && !hasCustomFactory()) {
+            return Optional.empty();
+        }
+        var ignored = new ArrayList<String>();
+        Stream.of(SSL_ROOT_CERT, SSL_CERT, SSL_KEY).filter(this::isSet).forEach(file -> ignored.add(file.getName()));
+        if (mode != protection()) { // The socket factory skips the verification that the mode calls for.
+            ignored.add("sslmode=" + mode.value);
+        }
+        var cause = mode == SslMode.DISABLE ? "sslmode=disable" : "sslfactory";
+        var warning = "%s overrides %s for %s. Remove %1$s to verify the server.";
+        return ignored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(warning.formatted(cause, String.join(", ", ignored), urlKey));
     }
 
     boolean isSet(PGProperty property) {

@@ -74,9 +74,9 @@ final class SchemaLock {
     /** Sets the timeouts of the session that will hold the lock. */
     static void setTimeouts(Connection connection, SchemaConfig config, Duration lockTimeout) throws SQLException {
         Sql.execute(connection, "SET default_transaction_isolation = 'read committed'");
-        setTimeouts(connection, config, lockTimeout, /* local= */ false);
+        setTimeouts(connection, config, lockTimeout, /* local */ false);
         try {
-            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local= */ false);
+            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local */ false);
         } catch (SQLException _) {
             // Not every server supports this setting. If the connection was lost, the next statement reports it.
         }
@@ -86,10 +86,10 @@ final class SchemaLock {
     static void beginTransaction(Connection connection, SchemaConfig config, Duration lockTimeout) throws SQLException {
         connection.setAutoCommit(false);
         Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-        setTimeouts(connection, config, lockTimeout, /* local= */ true);
+        setTimeouts(connection, config, lockTimeout, /* local */ true);
         var savepoint = connection.setSavepoint();
         try {
-            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local= */ true);
+            Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local */ true);
         } catch (SQLException _) {
             connection.rollback(savepoint); // Not every server supports this setting.
         }
