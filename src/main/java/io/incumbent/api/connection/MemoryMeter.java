@@ -93,9 +93,9 @@ final class MemoryMeter {
     }
 
     void onRequest(RoutingContext context) {
-        var received = context.request();
-        long size = estimate(received);
-        requestBytes = received.version() == HttpVersion.HTTP_2 ? Math.max(requestBytes, size) : size;
+        var request = context.request();
+        long size = estimate(request);
+        requestBytes = request.version() == HttpVersion.HTTP_2 ? Math.max(requestBytes, size) : size;
         queuedBytes = 0;
         if (requestCount == 0) { // AfterDecoder normally resets these, but may be installed after the first request.
             undecodedBytes = 0;
@@ -103,29 +103,29 @@ final class MemoryMeter {
         }
         long requestNumber = ++requestCount;
         report();
-        context.addEndHandler(_ -> onResponse(received, requestNumber));
+        context.addEndHandler(_ -> onResponse(request, requestNumber));
     }
 
     /** Records that the current request is about to enter the filters of Quarkus. */
-    void onFrameworkRequest(HttpServerRequest received) {
-        requestBytes = Math.max(requestBytes, estimate(received) + FRAMEWORK_OVERHEAD);
+    void onFrameworkRequest(HttpServerRequest request) {
+        requestBytes = Math.max(requestBytes, estimate(request) + FRAMEWORK_OVERHEAD);
         report();
     }
 
-    /** Stops counting an HTTP/1 request, unless it was rejected early and its body is still being discarded. */
-    private void onResponse(HttpServerRequest received, long requestNumber) {
-        boolean hasBody = received.headers().contains(HttpHeaders.CONTENT_LENGTH)
-                || received.headers().contains(HttpHeaders.TRANSFER_ENCODING);
-        boolean finished = !hasBody || received.isEnded();
-        boolean http2 = received.version() == HttpVersion.HTTP_2;
-        int stream = received.streamId();
-        long size = Math.min(received.response().bytesWritten(), MAX_BUFFERED_RESPONSE);
+    /** Counts an HTTP/2 response as unsent, or stops counting an HTTP/1 request if its body has been read. */
+    private void onResponse(HttpServerRequest request, long requestNumber) {
+        boolean hasBody = request.headers().contains(HttpHeaders.CONTENT_LENGTH)
+                || request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
+        boolean bodyRead = !hasBody || request.isEnded(); // After an early rejection, it may still be arriving.
+        boolean http2 = request.version() == HttpVersion.HTTP_2;
+        int stream = request.streamId();
+        long size = Math.min(request.response().bytesWritten(), MAX_BUFFERED_RESPONSE);
         // The task runs after the flush. It must not refer to the request, which would stay in memory during a burst.
         channel.eventLoop().execute(() -> {
             boolean nextRequestStarted = requestCount != requestNumber;
             if (http2) {
                 http2Responses.put(stream, size);
-            } else if (finished && !nextRequestStarted) {
+            } else if (bodyRead && !nextRequestStarted) {
                 requestBytes = 0;
             }
             report();
@@ -170,12 +170,16 @@ final class MemoryMeter {
         var http2 = channel.pipeline().get(Http2ConnectionHandler.class);
         decoderBuffer = Math.max(decoderBuffer, undecodedBytes);
         boolean tls = channel.pipeline().get(SslHandler.class) != null;
-        long overhead = CONNECTION_OVERHEAD + (tls ? PROTOCOL_OVERHEAD : 0) + (http2 == null ? 0 : PROTOCOL_OVERHEAD);
-        long requests = http2 == null
-                ? decoderBuffer + undecodedSize() + queuedBytes + requestBytes
-                : requestBytes * http2.connection().numActiveStreams();
-        long unsent = http2 == null ? unsentHttp1Bytes() : unsentHttp2Bytes(http2);
-        budget.update(channel, overhead + requests + unsent);
+        long inUse = CONNECTION_OVERHEAD + (tls ? PROTOCOL_OVERHEAD : 0);
+        long unsent;
+        if (http2 == null) {
+            inUse += decoderBuffer + undecodedSize() + queuedBytes + requestBytes;
+            unsent = unsentHttp1Bytes();
+        } else {
+            inUse += PROTOCOL_OVERHEAD + requestBytes * http2.connection().numActiveStreams();
+            unsent = unsentHttp2Bytes(http2);
+        }
+        budget.update(channel, inUse + unsent);
         // Nothing reports when the client has read a response, so poll until it has.
         if (unsent > 0 && !unsentCheckScheduled && channel.isOpen()) {
             unsentCheckScheduled = true;

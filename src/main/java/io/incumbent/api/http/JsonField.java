@@ -26,14 +26,11 @@ public final class JsonField {
         this.value = value;
     }
 
-    /**
-     * Parses an integer in the given range. A value such as 30.0 is accepted, because some JSON libraries write
-     * integers that way.
-     */
     public Optional<Integer> asInteger(int min, int max) {
         return asLong(min, max).map(Long::intValue);
     }
 
+    /** Also accepts a value such as 30.0, because some JSON libraries write integers that way. */
     public Optional<Long> asLong(long min, long max) {
         return convert("an integer from " + min + " to " + max, node -> Optional.of(node)
                 .filter(number -> number.canConvertToExactIntegral() && number.canConvertToLong())

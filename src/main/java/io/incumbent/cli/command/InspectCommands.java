@@ -40,9 +40,10 @@ public record InspectCommands(Invocation invocation) {
      */
     private record View(JsonNode leadership, JsonNode model) {
 
+        /** Takes the leader from the status model, or from the instance itself if the model does not know. */
         Optional<String> leader() {
-            boolean isKnown = model.has("leader") && !text(model, "state").equals("unknown");
-            var source = isKnown ? model : leadership;
+            boolean modelKnows = model.has("leader") && !text(model, "state").equals("unknown");
+            var source = modelKnows ? model : leadership;
             return Optional.ofNullable(source.path("leader").path("instance").textValue());
         }
 
@@ -168,8 +169,8 @@ public record InspectCommands(Invocation invocation) {
     }
 
     /**
-     * Resolves a name to an instance ID if the list of instances, which needs more permissions, can be read. An unknown
-     * name is an error, but an unknown ID is passed on, because the history outlives that list.
+     * Resolves a name to an instance ID. An unknown name is an error, but an unknown ID is passed on, because the
+     * history outlives the list of instances. That list needs more permissions; without it, any value is passed on.
      */
     private static String historyInstance(ElectionSource source, String name) {
         boolean looksLikeId = name.matches(".*-[0-9a-f]{8}"); // Such as web-1-319bf855.

@@ -18,10 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * Logs one line per term. A standby logs which instance is the leader, and a new leader logs why the previous term
- * ended.
- */
+/** Logs one line per term. A standby logs who the leader is, and a new leader logs why the previous term ended. */
 public final class LeaderChangeLog implements TransitionListener {
 
     private static final Log LOG = Log.of(LeaderChangeLog.class);

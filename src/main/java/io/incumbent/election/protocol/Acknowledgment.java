@@ -19,8 +19,8 @@ public record Acknowledgment(OptionalInt expected, int received, Duration leaseR
     }
 
     /**
-     * Shortens a validity period so that it ends before the acknowledged lease expires. That lease can be older than
-     * the latest grant after a failover of Redis. If Redis has no replicas, the period is unchanged.
+     * Shortens a validity period so that it ends before the acknowledged lease expires. After a failover of Redis,
+     * that lease can be older than the grant that started the period. Without replicas, the period is unchanged.
      */
     Deadline limit(Deadline trust, long sentAt, Duration margin) {
         return expected.equals(OptionalInt.of(0))

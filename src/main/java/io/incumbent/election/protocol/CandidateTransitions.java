@@ -72,8 +72,8 @@ record CandidateTransitions(
                     case LeaseResponse.Rejected _, LeaseResponse.Failed _ ->
                         stepDownTransitions.abandonCandidacy(role, now);
                 };
-            // After a promotion, a claiming candidate renews its lease before each retry. This is the response to that
-            // renewal if its request was sent later than the one that was last granted. Otherwise, it is a duplicate.
+            // After a promotion, a claiming candidate renews its lease before each retry. Only the response to such a
+            // renewal can extend the trust in the lease. Any other response is a duplicate.
             case Claiming claiming
             when deadlines.trust(sentAt).isAfter(claiming.leaseTrust()) ->
                 claimAfterPromotion(claiming, response, sentAt, now);
@@ -131,18 +131,18 @@ record CandidateTransitions(
      * Returns to standby so that the designated successor can bid first. If the successor has not become the leader
      * when the reservation ends, any instance can win.
      *
-     * <p>Until {@code notBefore}, a former leader only probes the lease, and a free lease gives this response too. It
-     * keeps ignoring notifications until its next bid, because the one for its own release may still be on its way.
+     * <p>A former leader only probes the lease until {@code notBefore}, and gets this response even if the lease is
+     * free. It keeps that deadline, at most until its next bid, so that it does not bid on a late notification of its
+     * own release.
      *
      * <p>The standby also reads the term, so that it knows whether PostgreSQL is available while it only probes.
      */
     private Step onLeaseReserved(Bidding role, Duration remaining, long now) {
-        var earliest = deadlines.earliestBidIfNotified(now);
-        boolean followsNotification = role.notified() && role.notBefore().hasPassed(now);
-        var bidAt = followsNotification ? earliest : deadlines.nextBid(remaining, now);
-        var ignoreNotificationsUntil = role.notBefore().earlier(bidAt);
-        var notBefore = earliest.later(ignoreNotificationsUntil);
-        return toStandbyAndReadTerm(role, bidAt, notBefore, Optional.empty());
+        var rateLimit = deadlines.earliestBidIfNotified(now);
+        boolean bidAgainSoon = role.notified() && role.notBefore().hasPassed(now);
+        var bidAt = bidAgainSoon ? rateLimit : deadlines.nextBid(remaining, now);
+        var keptNotBefore = role.notBefore().earlier(bidAt);
+        return toStandbyAndReadTerm(role, bidAt, rateLimit.later(keptNotBefore), Optional.empty());
     }
 
     private Step toStandbyAndReadTerm(Bidding role, Deadline bidAt, Deadline notBefore, Optional<KnownLeader> leader) {
@@ -187,8 +187,8 @@ record CandidateTransitions(
 
     private Claiming waitForPredecessor(Claiming role, Duration remaining, boolean hasHolder, long now) {
         // A term often outlives its lease by a few milliseconds, so the first retry is exempt from the rate limit.
-        // A rejection without a holder is not exempt. Its cause is either a fenced transaction that blocked the claim,
-        // or that this bid has already been released, in which case every retry fails until the lease expires.
+        // A rejection without a holder is not exempt, because it means that a fenced transaction blocked the claim or
+        // that this bid has already been released. A released bid fails on every retry until the lease expires.
         var earliest = hasHolder && !role.retried() ? new Deadline(now) : deadlines.earliestClaimRetry(now);
         var retryAt = deadlines.afterExpiry(remaining, now).later(earliest);
         return role.withSchedule(role.leaseTrust(), Optional.of(retryAt));

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * while the leader's own polls and renewals succeed.
  *
  * @param sightings also includes instances that are gone, so that an old heartbeat does not make them known again
- * @param departed the instances that have announced their departure. They are kept here, because Redis may forget.
+ * @param departed the instances that have announced their departure. Redis may lose an announcement.
  * @param lastPollAt when the latest poll was sent, or empty if a renewal has failed since then
  */
 public record KnownInstances(Map<String, Sighting> sightings, Set<String> departed, Optional<Long> lastPollAt) {
@@ -44,6 +44,7 @@ public record KnownInstances(Map<String, Sighting> sightings, Set<String> depart
                 .toList();
     }
 
+    /** Records a failed renewal, so that the next poll restarts the silence of every instance that is not gone. */
     KnownInstances interrupted() {
         return new KnownInstances(sightings, departed, Optional.empty());
     }
@@ -62,17 +63,17 @@ public record KnownInstances(Map<String, Sighting> sightings, Set<String> depart
         boolean uninterrupted = lastPollAt.isPresent()
                 && !Deadline.after(longestGap, lastPollAt.get()).hasPassed(sentAt);
         var next = new TreeMap<String, Sighting>();
-        // First assume that every instance was silent. After an interruption, its silence counts from now.
+        // First treat every instance that is not gone as silent. After an interruption, its silence counts from now.
         sightings.forEach((instance, seen) -> {
             if (!seen.gone()) {
                 next.put(instance, uninterrupted ? seen.afterSilenceUntil(sentAt) : Sighting.of(seen.member(), now));
             }
         });
-        // Then replace the sighting of each instance whose row has changed.
+        // A new or changed row is a new heartbeat or a stop, so it replaces the sighting.
         for (var member : members) {
             var seen = sightings.get(member.instance());
             if (seen != null && seen.member().equals(member)) {
-                next.putIfAbsent(member.instance(), seen); // An instance that was gone stays gone.
+                next.putIfAbsent(member.instance(), seen); // Absent only if the instance is gone, which it remains.
             } else {
                 next.put(member.instance(), Sighting.of(member, now));
             }

@@ -15,7 +15,8 @@ import java.util.Optional;
  *
  * <p>After a failed term renewal, the leader alternates between two phases. In {@link AwaitingLease}, it waits for a
  * lease renewal and then requests consent. In {@link AwaitingConsent}, it repeats the request until everyone has
- * consented, and then trusts the term for as long as that lease renewal. A granted term renewal ends the cycle.
+ * consented, and then extends its trust in the term to the end of the <em>offered trust</em>, which is the trust in the
+ * lease when the request was first sent. A granted term renewal ends the cycle.
  */
 record RideThroughTransitions(ElectionDeadlines deadlines) {
 
@@ -67,7 +68,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         return role.withRideThrough(state.withKnown(Optional.of(renewing ? known : known.interrupted())));
     }
 
-    /** Ends the ride-through. The renewal of the lease that follows removes the request from Redis. */
+    /** Ends any ride-through. The lease is then renewed immediately, which removes the request from Redis. */
     private Leader onTermGranted(Leader role, long sentAt, long now) {
         var state = role.rideThrough();
         var trust = deadlines.extendTrust(state.grantedTrust(), sentAt, role.jumpedAt());
@@ -76,8 +77,8 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
     }
 
     /**
-     * Starts a ride-through unless one is in progress. Any lease renewal that outlasts the trust in the term can carry
-     * the first request, including the one that was sent together with the failed term renewal.
+     * Starts a ride-through unless one is in progress. The first request is sent as soon as the trust in the lease
+     * outlasts the trust in the term. The lease renewal that accompanied the failed term renewal can suffice for that.
      */
     private Leader onTermFailed(Leader role, long now) {
         var state = role.rideThrough();
@@ -106,20 +107,21 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         var missing = known.stream()
                 .filter(instance -> !hasConsented(instance, role, replies))
                 .toList();
+        // Consent applies to one request, but a veto applies to the whole outage, which firstNumber identifies.
         var vetoedBy = replies.stream()
                 .filter(reply ->
                         reply.equals(new ConsentReply.Veto(reply.instance(), role.bid(), awaiting.firstNumber())))
                 .map(ConsentReply::instance)
                 .findFirst();
         var offered = awaiting.offeredTrust();
-        boolean notGranted = !missing.isEmpty()
+        boolean lacksConsent = !missing.isEmpty()
                 || vetoedBy.isPresent()
                 || !read.acknowledgment().isComplete();
-        if (notGranted || role.trustedUntil().hasPassed(now)) {
+        if (lacksConsent || role.trustedUntil().hasPassed(now)) {
             return withPhase(
                     role, new AwaitingConsent(awaiting.firstNumber(), offered, awaiting.repeatAt(), missing, vetoedBy));
         }
-        // Trust the term for as long as the lease renewal that the request was attached to.
+        // Trust the term until the offered time, but not beyond the lease that the replicas have, or the outage limit.
         var acknowledged = read.acknowledgment()
                 .limit(offered, read.sentAt(), deadlines.timing().margin());
         var termTrust = role.termTrust().later(acknowledged.earlier(outageLimit(role)));
@@ -141,8 +143,8 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
             return Step.to(withPhase(role, new Inactive()));
         }
         return switch (state.phase()) {
-            case AwaitingLease(var first, var used, var _)
-            when role.leaseTrust().isAfter(used) ->
+            case AwaitingLease(var first, var usedTrust, var _)
+            when role.leaseTrust().isAfter(usedTrust) ->
                 request(
                         role.withRideThrough(state.withNextNumber()),
                         new AwaitingConsent(first, role.leaseTrust(), nextPoll(now), List.of(), Optional.empty()),

@@ -35,13 +35,13 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
         if (leader.isPresent() || evidence.runs().isEmpty() || term.isEmpty()) {
             return false;
         }
-        var row = term.get();
-        // The history is newer than the snapshot, so the idle gap after the snapshot's term may already have ended.
-        boolean hasIdleGap = evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == row.term());
-        return hasIdleGap && !needsLeader(row, evidence.snapshot().orElseThrow(), evidence.local());
+        var latest = term.get();
+        // The history was read after the snapshot, so the gap that follows this term counts even if it has since ended.
+        boolean hasIdleGap = evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == latest.term());
+        return hasIdleGap && !needsLeader(latest, evidence.snapshot().orElseThrow(), evidence.local());
     }
 
-    /** Returns empty if the group has no job. Old runs alone do not count, because it may now have another use. */
+    /** Returns empty if the group has no job. Old runs alone do not count, because a group can be repurposed. */
     Optional<JobStatus> status() {
         if (evidence.job().isEmpty() && !isIdle() && !isRunning()) {
             return Optional.empty();
@@ -127,7 +127,7 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
                 .withAction(action(job));
     }
 
-    /** Describes the failure. An idle group's last run is left out, because {@link #idle} describes it. */
+    /** Describes the failure. For an idle group, it omits the last run, which the {@link #idle} finding describes. */
     private String failureSentence() {
         var sentences = new StringJoiner(" ");
         if (missedLastRun()) {

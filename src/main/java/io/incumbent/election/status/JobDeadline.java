@@ -47,7 +47,7 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
     }
 
     private Instant cronDeadline(Recurrence.Cron cron, Instant since) {
-        // A successful run also counts for a scheduled time that follows its start by less than the clock skew.
+        // A run may appear to start up to CLOCK_SKEW early, so a success also covers a time scheduled within that span.
         var coveredUntil = successfulRun().map(run -> run.startedAt().plus(CLOCK_SKEW));
         var scheduled = cron.next(coveredUntil.filter(since::isBefore).orElse(since));
         var following = cron.next(scheduled);

@@ -91,10 +91,7 @@ public final class ConfigRules {
         return value instanceof Duration duration ? formatDuration(duration) : value;
     }
 
-    /**
-     * Formats a duration in configuration syntax, such as {@code 10s}. Falls back to ISO 8601 if the duration is not a
-     * whole number of milliseconds.
-     */
+    /** Formats a duration in configuration syntax, such as {@code 10s}, or in ISO 8601 if it has a fraction of 1ms. */
     public static String formatDuration(Duration value) {
         if (value.isZero()) {
             return "0s";

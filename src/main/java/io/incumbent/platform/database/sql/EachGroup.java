@@ -19,7 +19,8 @@ public record EachGroup(Map<String, Long> terms) {
 
     /**
      * JIT compilation is off, because the estimated cost grows with the number of groups and compiling would take
-     * longer than the query. Locking the dummy relation {@code route} makes a pooler send the query to the primary.
+     * longer than the query. {@code FOR KEY SHARE} makes a pooler send a statement to the primary. It is applied to
+     * the dummy relation {@code route}, so that it locks none of the query's rows.
      */
     private static final String TEMPLATE = """
             SELECT set_config('jit', 'off', true) FOR KEY SHARE;
@@ -62,7 +63,7 @@ public record EachGroup(Map<String, Long> terms) {
             }
         }
         var sql = TEMPLATE.formatted(query.text().replacePlaceholders(expressions));
-        // The best plan depends on the number of groups.
+        // The statement is not cached, because the best plan depends on the number of groups.
         var request = new Sql.Request(sql, values, /* cached= */ false, /* indivisible= */ true);
         Sql.RowMapper<Map.Entry<String, T>> withGroup = row -> Map.entry(row.getString("each_name"), mapper.read(row));
         return Sql.query(connection, request, withGroup, /* ignoredQueries= */ 0, List.of()).stream()

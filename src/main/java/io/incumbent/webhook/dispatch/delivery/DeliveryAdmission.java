@@ -20,9 +20,9 @@ import java.util.function.LongToDoubleFunction;
  * Admission control for the deliveries to one target. A delivery is admitted only if the concurrency limit has not been
  * reached and neither the target nor the signal's tenant is paused.
  *
- * <p>Retries are limited to half of the concurrency slots while first attempts are waiting, which the caller applies
- * as {@link Capacity#retryShare}, and to three quarters otherwise. A delivery holds its slot until the target responds,
- * so without this limit, slow retries could starve new signals.
+ * <p>A delivery holds its slot until the target responds, so slow retries could starve fresh signals. This class
+ * therefore admits retries to only three quarters of the slots. While fresh signals are waiting, the caller limits
+ * retries further, to half of the slots; see {@link Capacity#retryShare}.
  */
 final class DeliveryAdmission {
 
@@ -43,8 +43,7 @@ final class DeliveryAdmission {
         /**
          * The delivery may not start.
          *
-         * @param delay the delay until the signal is due again. If it is zero, the signal keeps its position in the
-         *     queue.
+         * @param delay the time until the signal is due again, or zero to keep its position in the queue
          */
         record Rejected(Duration delay) implements Admission {}
     }
@@ -60,8 +59,7 @@ final class DeliveryAdmission {
     private long breakerOpenedAt;
 
     /**
-     * @param maxInFlight the maximum number of concurrent deliveries, at least 1. If it is 1, retries may use that
-     *     slot.
+     * @param maxInFlight the number of slots for concurrent deliveries, at least 1. Retries may use a sole slot.
      * @param targetName the name of the target in log messages
      */
     DeliveryAdmission(int maxInFlight, TargetLimits limits, TenantHolds tenantHolds, String targetName, Ticker ticker) {

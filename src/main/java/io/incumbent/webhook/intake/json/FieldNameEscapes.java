@@ -14,7 +14,7 @@ public final class FieldNameEscapes {
 
     private FieldNameEscapes() {}
 
-    /** Unescapes the surrogates in all names in place. Spaces after the closing quote keep every token's position. */
+    /** Unescapes the surrogates in all field names in place. The positions of all tokens stay the same. */
     public static void unescapeSurrogates(char[] json, int length) {
         for (int i = 0; i < length; i++) {
             if (json[i] != '"') {
@@ -55,7 +55,7 @@ public final class FieldNameEscapes {
                 write += count;
             }
         }
-        Arrays.fill(json, write, read, ' ');
+        Arrays.fill(json, write, read, ' '); // The name is now shorter, so pad it after its closing quote.
     }
 
     /** Returns the character of the Unicode escape sequence at the index, or NUL if there is none. */

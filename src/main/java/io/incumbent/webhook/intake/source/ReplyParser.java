@@ -42,9 +42,10 @@ record ReplyParser(SourceSettings settings, String prefix, BiFunction<String, St
                 && settings.list("response-headers").isEmpty()) {
             return Optional.empty();
         }
-        var parser = new ReplyParser(settings, "response-", (name, placeholder) -> {
+        var parser = new ReplyParser(settings, "response-", (setting, placeholder) -> {
             throw settings.invalid(
-                    name, "contains {" + placeholder + "}, but only a handshake can return values from the request.");
+                    setting,
+                    "contains {" + placeholder + "}, but only a handshake can return values from the request.");
         });
         return Optional.of(parser.parse().renderWithoutRequest());
     }
@@ -100,13 +101,13 @@ record ReplyParser(SourceSettings settings, String prefix, BiFunction<String, St
         return headers;
     }
 
-    private List<Part> parseText(String name, String text) {
+    private List<Part> parseText(String setting, String text) {
         var parts = new ArrayList<Part>();
         var placeholder = PLACEHOLDER.matcher(text);
         int position = 0;
         while (placeholder.find()) {
             parts.add(new Part.Literal(text.substring(position, placeholder.start())));
-            parts.add(placeholders.apply(name, placeholder.group(1)));
+            parts.add(placeholders.apply(setting, placeholder.group(1)));
             position = placeholder.end();
         }
         parts.add(new Part.Literal(text.substring(position)));
