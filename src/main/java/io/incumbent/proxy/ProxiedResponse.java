@@ -109,7 +109,7 @@ final class ProxiedResponse {
         return !sentUntilClose;
     }
 
-    /** The response is complete, but the client is still sending. A half-close ends a body that has no framing. */
+    /** Call this if the response ends while the client is still sending. A half-close ends a body without framing. */
     void endBeforeUpload() {
         if (sentUntilClose) {
             client.shutDownOutput();

@@ -52,11 +52,13 @@ final class NotFoundHints {
         if (!Endpoints.OBSERVER.match(path).isEmpty()) {
             return Optional.of("An instance shows only its own group. To see all groups, run 'incumbent observe'.");
         }
-        var conventional = conventionalPathHint(path).map(hint -> hint + " on " + managementPort + ".");
-        if (conventional.isEmpty() && searched.equals(Endpoints.MANAGEMENT)) {
-            return Optional.of("This port serves only /q/health and /q/metrics. The API is on " + mainPort + ".");
+        var conventional = conventionalPathHint(path);
+        if (conventional.isPresent()) {
+            return Optional.of(conventional.get() + " on " + managementPort + ".");
         }
-        return conventional;
+        return searched.equals(Endpoints.MANAGEMENT)
+                ? Optional.of("This port serves only /q/health and /q/metrics. The API is on " + mainPort + ".")
+                : Optional.empty();
     }
 
     /** Recognizes the paths that Kubernetes components, Prometheus exporters and Spring Boot use. */

@@ -65,7 +65,8 @@ public record GroupList(Instant asOf, List<Entry> groups) {
                 runner, EachGroup.named(groups.stream().map(Evidence::group).toList()));
         var entries = groups.stream()
                 .map(evidence -> evaluate(evidence, deliveries.apply(evidence.group())))
-                .sorted(Comparator.comparing(entry -> entry.problems().isEmpty())) // Stable, so names stay sorted.
+                // Groups with problems come first. The sort is stable, so each part stays sorted by name.
+                .sorted(Comparator.comparing(entry -> entry.problems().isEmpty()))
                 .toList();
         return new GroupList(asOf, entries);
     }

@@ -6,7 +6,7 @@ import io.incumbent.platform.database.connection.PoolerCheck;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Checks a connection pooler in front of PostgreSQL. It uses no prepared statements, which clients might share. */
+/** Checks a connection pooler. Avoids prepared statements, because the clients of a pooler might share them. */
 final class PoolerChecks {
 
     /** A pooler may choose a server for each session at random, so one session is not enough. */

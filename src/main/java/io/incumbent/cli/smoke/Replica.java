@@ -58,7 +58,7 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
                 && pod.unreadyContainer().isEmpty();
     }
 
-    /** An instance that reports no work has an application that is active for the whole term. */
+    /** If an instance reports no work state, its application is assumed to run for the whole term. */
     private String workState() {
         return status.path("work").path("state").asText(WorkState.RUNNING.key());
     }
@@ -94,13 +94,13 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
 
     /** Returns a value that changes if a container restarts or the work fails between two polls. */
     String incarnation() {
-        var work = isLeader()
+        var failureMarker = isLeader()
                 ? Long.toString(failureCount())
                 : status.at("/application/since").asText();
-        return instance() + " " + pod.restarts() + " " + work;
+        return instance() + " " + pod.restarts() + " " + failureMarker;
     }
 
-    /** The detail shows the first failed check, whereas {@code healthy} stays true until several have failed. */
+    /** Reads {@code detail}, which shows one failed check. The {@code healthy} field changes only after several. */
     private Optional<String> healthProblem() {
         return Optional.of(status.at("/application/detail").asText("healthy"))
                 .filter(detail -> !detail.equals("healthy"))

@@ -36,7 +36,6 @@ public final class HandoverWindow implements TransitionListener {
         }
     }
 
-    /** Opens the window for {@link #ROUTING_DELAY}. */
     public void open(long now) {
         closesAt = Optional.of(Deadline.after(ROUTING_DELAY, now));
     }
@@ -45,8 +44,8 @@ public final class HandoverWindow implements TransitionListener {
      * Returns whether the window is open. For a leader that stepped down in order to exit, it stays open until the
      * process exits, because the configured drain delay may be longer than {@link #ROUTING_DELAY}.
      *
-     * @param role the current role. The election publishes it before it calls {@link #onTransition}, so the role itself
-     *     must show a step-down for which the window has not been opened yet.
+     * @param role the current role. The election publishes a step-down before {@link #onTransition} opens the window,
+     *     so a planned step-down counts as open by itself.
      */
     public boolean isOpen(Role role, long now) {
         return isPlannedStepDown(role)

@@ -11,15 +11,16 @@ import io.incumbent.election.store.Notification;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Shortens the failover after a session has ended, when no successor has been prepared. The leader announces its
- * release, so that the next leader logs in to PostgreSQL for its read-back while the release is still in progress.
+ * Shortens the failover when a leader steps down without a successor because its application has detached or failed.
+ * The next leader will need a PostgreSQL connection to read its term back. The leader therefore announces its release,
+ * and the standbys log in while the release is still in progress.
  */
 public final class EarlyLogin implements TransitionListener, NotificationListener {
 
     private final ElectionStores stores;
     private final ClaimPreparation preparation;
 
-    /** Set by each bid of a standby. An ineligible or outranked standby only probes the lease, and does not log in. */
+    /** True if the latest bid tried to acquire the lease. An ineligible or outranked standby only probes the lease. */
     private final AtomicBoolean mayLogIn = new AtomicBoolean();
 
     public EarlyLogin(ElectionStores stores, ClaimPreparation preparation) {
@@ -34,14 +35,14 @@ public final class EarlyLogin implements TransitionListener, NotificationListene
             when before instanceof Role.Standby ->
                 mayLogIn.set(step.commands().getFirst() instanceof Command.AcquireLease);
             case Role.SteppingDown role
-            when before instanceof Role.Leader && isUnprepared(role) ->
+            when before instanceof Role.Leader && shouldAnnounce(role) ->
                 stores.publish(new Notification.ReleaseAnnounced());
             case Role.Standby _, Role.Bidding _ -> {} // The latest bid or probe still applies.
             case Role _ -> mayLogIn.set(false);
         }
     }
 
-    private static boolean isUnprepared(Role.SteppingDown role) {
+    private static boolean shouldAnnounce(Role.SteppingDown role) {
         return role.successor().isEmpty() && (role.reason() == EndReason.DETACHED || role.reason() == EndReason.FAILED);
     }
 

@@ -31,7 +31,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
     private final Advertisement advertisement;
     private final ElectionStores stores;
     private final Duration interval;
-    private volatile Deadline lastAttemptAt;
+    private volatile long lastAttemptAt;
     private volatile long attemptedVersion = -1;
     private volatile long writtenVersion = -1;
     private volatile boolean lastWriteFailed;
@@ -43,12 +43,12 @@ public final class InstanceHeartbeat implements PeriodicTask {
         this.advertisement = advertisement;
         this.stores = stores;
         this.interval = interval;
-        this.lastAttemptAt = new Deadline(ticker.nanos() - MIN_INTERVAL.toNanos());
+        this.lastAttemptAt = ticker.nanos() - MIN_INTERVAL.toNanos();
     }
 
     @Override
     public Deadline dueAt() {
-        return delayedUntil.orElseGet(() -> Deadline.after(nextDelay(advertisement.version()), lastAttemptAt.nanos()));
+        return delayedUntil.orElseGet(() -> Deadline.after(nextDelay(advertisement.version()), lastAttemptAt));
     }
 
     private Duration nextDelay(long version) {
@@ -63,12 +63,13 @@ public final class InstanceHeartbeat implements PeriodicTask {
     @Override
     public void run(Role role, long now) {
         long version = advertisement.version();
-        if (delayedUntil.isEmpty() && version != attemptedVersion && shouldDelayChange(role)) {
+        boolean isNewChange = delayedUntil.isEmpty() && version != attemptedVersion;
+        if (isNewChange && shouldDelayChange(role)) {
             delayedUntil = Optional.of(Deadline.after(LEADER_DELAY, now));
             return;
         }
         delayedUntil = Optional.empty();
-        lastAttemptAt = new Deadline(now);
+        lastAttemptAt = now;
         attemptedVersion = version;
         stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, written -> {
             lastWriteFailed = !written;

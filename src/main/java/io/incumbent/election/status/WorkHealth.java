@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether the work of a group is failing, for the status, the metrics and the upgrade hook. */
+/**
+ * Decides whether the work of a group is failing, for the status, the metrics and the upgrade hook. The <em>holder</em>
+ * is the leader according to the snapshot, which may be newer than the {@link Leader} that a caller passes in.
+ */
 public final class WorkHealth {
 
     private static final int MAX_LISTED_FAILURES = 5;
@@ -24,7 +27,7 @@ public final class WorkHealth {
     private final FailureHistory history;
 
     /** The consecutive failures from which the work has not recovered, latest first. */
-    private final List<Failure> inARow;
+    private final List<Failure> streak;
 
     /** The consecutive exits with code 0 right after a start, or empty if there are too few to count as failing. */
     private final List<Failure> exitLoop;
@@ -32,13 +35,13 @@ public final class WorkHealth {
     public WorkHealth(WorkSnapshot snapshot) {
         this.snapshot = snapshot;
         this.history = new FailureHistory(snapshot);
-        this.inARow = history.inARow();
+        this.streak = history.inARow();
         this.exitLoop = history.exitLoop();
     }
 
-    /** Returns the number of failures in a row, which is at least the limit whenever the work is failing. */
+    /** Returns the number of failures in a row. For failing work, whatever the cause, returns at least the limit. */
     public long consecutiveFailures() {
-        int count = Math.max(inARow.size(), exitLoop.size());
+        int count = Math.max(streak.size(), exitLoop.size());
         return isFailing() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
     }
 
@@ -47,7 +50,7 @@ public final class WorkHealth {
     }
 
     private boolean isStartLate() {
-        return start().filter(WorkStart::isLate).isPresent();
+        return holderStart().filter(WorkStart::isLate).isPresent();
     }
 
     private boolean hasUnresolvedFailure() {
@@ -55,10 +58,10 @@ public final class WorkHealth {
     }
 
     private boolean hasReachedLimit() {
-        return inARow.size() >= WorkFailure.FAILURE_LIMIT;
+        return streak.size() >= WorkFailure.FAILURE_LIMIT;
     }
 
-    private Optional<WorkStart> start() {
+    private Optional<WorkStart> holderStart() {
         return snapshot.holder().flatMap(Holder::start);
     }
 
@@ -68,10 +71,10 @@ public final class WorkHealth {
 
     /** A failed health or readiness check stays unresolved until the work runs in another term or becomes stable. */
     private boolean awaitsHealthyRun() {
-        if (inARow.isEmpty() || snapshot.holder().isEmpty()) {
+        if (streak.isEmpty() || snapshot.holder().isEmpty()) {
             return false;
         }
-        var latest = inARow.getFirst();
+        var latest = streak.getFirst();
         boolean failedChecks =
                 latest.hasCause(WorkFailure.Cause.UNHEALTHY) || latest.hasCause(WorkFailure.Cause.NOT_READY);
         boolean runsOnSuccessor = snapshot.holder().get().term() != latest.term()
@@ -121,8 +124,9 @@ public final class WorkHealth {
     }
 
     private Finding starting(Leader leader) {
-        var elapsed = start().map(it -> " for " + wholeSeconds(it.elapsed())).orElse("");
-        var timeout = start().flatMap(WorkStart::timeout).map(DurationText::of);
+        var elapsed =
+                holderStart().map(it -> " for " + wholeSeconds(it.elapsed())).orElse("");
+        var timeout = holderStart().flatMap(WorkStart::timeout).map(DurationText::of);
         if (!isStartLate()) {
             var limit = timeout.map(" The start timeout is %s."::formatted).orElse("");
             return Finding.of("The work on %s is not ready yet.%s".formatted(leader.name(), limit))
@@ -149,11 +153,11 @@ public final class WorkHealth {
         if (!exitLoop.isEmpty()) {
             return "The program keeps exiting with code 0 right after it starts.";
         }
-        return inARow.isEmpty() ? "The work fails its health checks." : "The work has failed " + describeLatest();
+        return streak.isEmpty() ? "The work fails its health checks." : "The work has failed " + describeLatest();
     }
 
     private String describeLatest() {
-        var latest = inARow.getFirst();
+        var latest = streak.getFirst();
         return "on %s (%s).".formatted(InstanceStatus.shortName(latest.instance()), describeCause(latest));
     }
 
@@ -167,14 +171,14 @@ public final class WorkHealth {
 
     private Finding failing(Leader leader) {
         var reason = failureSentence();
-        var host = inARow.isEmpty() ? leader.hostname() : inARow.getFirst().hostname();
+        var host = streak.isEmpty() ? leader.hostname() : streak.getFirst().hostname();
         var action = "Check the log of the program or application on host %s.".formatted(host);
         if (isUnhealthy()) {
             reason += " No standby has taken over.";
         } else if (!exitLoop.isEmpty()) {
             action += " Set --exit-zero=failure to fail over, or --exit-zero=expected if the exits are normal.";
-        } else if (isInState(leader, WorkState.RUNNING)) { // The only remaining cause is a failure in inARow.
-            var latest = inARow.getFirst();
+        } else if (isInState(leader, WorkState.RUNNING)) {
+            var latest = streak.getFirst(); // The other causes are ruled out, so the streak is not empty.
             boolean moved = !InstanceStatus.shortName(latest.instance()).equals(leader.name());
             var time = hasReachedLimit()
                     ? WorkFailure.recoveryTime(latest.readyFor().orElse(Duration.ZERO))
@@ -191,7 +195,6 @@ public final class WorkHealth {
         return stateOf(leader).filter(state.key()::equals).isPresent();
     }
 
-    /** The leader was determined by an earlier query, so the snapshot may already describe its successor. */
     private Optional<String> stateOf(Leader leader) {
         return snapshot.holder()
                 .filter(holder -> holder.term() == leader.term())

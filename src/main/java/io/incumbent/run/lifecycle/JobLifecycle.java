@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * The lifecycle of a {@code --once} job. The job starts only after its run has been recorded, and only under the term
- * that recorded it. While its processes exist, {@link ProgramLifecycle} supervises them. However they end, the
- * invocation ends too.
+ * that recorded it. {@link ProgramLifecycle} then supervises its processes, and restarts a failed job if the restart
+ * mode allows that. Once the job has ended for good, its result is recorded and the invocation ends.
  *
  * @param timeout how long the job may run, or empty for no limit
  * @param startDeadline how long to try to start the job, or empty for the default
@@ -92,15 +92,13 @@ public record JobLifecycle(
                 yield checkOrGiveUp(waiting.withDeadline(deadline), goal, observed, now);
             }
             case RunsChecked(RunDecision.Recorded recorded) -> prepareStart(recorded, goal);
-            case RunsChecked(RunDecision.Skip(var reason, var run))
-            when reason == SkipReason.STILL_RUNNING && mayFollowOutage(waiting, now) -> {
+            case RunsChecked(RunDecision.Skip(var reason, var run)) -> {
+                boolean mayAwaitResult = reason == SkipReason.STILL_RUNNING && mayFollowOutage(waiting, now);
                 var skipAt = waiting.overlap().map(Overlap::skipAt).orElse(Deadline.after(RESULT_TIMEOUT, now));
-                var overlap = Optional.of(new Overlap(run, skipAt));
-                yield skipAt.hasPassed(now)
-                        ? end(goal, new JobEnding.Skipped(reason, run))
-                        : to(waiting.afterCheck(overlap, nextCheck), goal);
+                yield mayAwaitResult && !skipAt.hasPassed(now)
+                        ? to(waiting.afterCheck(Optional.of(new Overlap(run, skipAt)), nextCheck), goal)
+                        : end(goal, new JobEnding.Skipped(reason, run));
             }
-            case RunsChecked(RunDecision.Skip(var reason, var run)) -> end(goal, new JobEnding.Skipped(reason, run));
             case RunsChecked(RunDecision.Vacant _) -> to(waiting.afterCheck(Optional.empty(), nextCheck), goal);
             case RunsChecked(RunDecision.TooLate _) ->
                 end(goal, new JobEnding.Unconfirmed(maxWait(), "PostgreSQL responded only after the deadline"));
@@ -172,8 +170,7 @@ public record JobLifecycle(
         boolean timedOut = Deadline.isDue(run.timeoutAt(), now);
         var programGoal = timedOut && !goal.isPermanent() ? Goal.STOP : goal;
         var step = new ProgramLifecycle(policy).step(new ProgramState(run.program(), programGoal), event, now);
-        // Both are computed for every event, but matter only if the step stops the job or finds it gone.
-        var stopReason = run.stopReason().orElseGet(() -> stopReason(timedOut, goal));
+        var stopReason = run.stopReason().orElseGet(() -> reasonIfStopped(timedOut, goal));
         var result = resultIfGone(run, event, stopReason);
         return switch (step.state().phase()) {
             // ProgramLifecycle would restart the program, but a job that has succeeded is complete.
@@ -198,7 +195,7 @@ public record JobLifecycle(
         };
     }
 
-    /** Drops the step's commands other than the overrun report, so the term is held until the result is stored. */
+    /** Passes on only the step's overrun report, because UnblockRelease must wait until the result is stored. */
     private Step recordResult(InRun run, RunResult result, Step step, Goal goal, long now) {
         var commands = Stream.concat(
                 step.commands().stream().filter(ProgramCommand.ReportOverrun.class::isInstance),
@@ -226,7 +223,7 @@ public record JobLifecycle(
         return to(new RecordingResult(term, recording.result(), giveUpAt, recording.limit()), goal);
     }
 
-    private static RunResult stopReason(boolean timedOut, Goal goal) {
+    private static RunResult reasonIfStopped(boolean timedOut, Goal goal) {
         if (goal != Goal.RUN) {
             return new RunResult.Stopped();
         }
@@ -234,7 +231,7 @@ public record JobLifecycle(
     }
 
     private static RunResult resultIfGone(InRun run, ProgramEvent event, RunResult stopReason) {
-        // The job has never run if it is still at its first start. A start that follows a failure is a restart.
+        // A restart also passes through Starting, so the job has never run only if it has no failures yet.
         if (run.program() instanceof ProgramState.Starting starting
                 && starting.failures().count() == 0) {
             return new RunResult.NotStarted();

@@ -28,7 +28,7 @@ public record ProgramPolicy(
     /** The supervisor enforces the stop timeout. Incumbent steps in only if it has not done so within this time. */
     static final Duration SUPERVISOR_ALLOWANCE = Duration.ofSeconds(1);
 
-    private static final Duration MIN_LEADER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MIN_START_DEADLINE = Duration.ofSeconds(30);
 
     /** The time allowed for connecting to the stores and joining the election. */
     private static final Duration JOIN_ALLOWANCE = Duration.ofSeconds(10);
@@ -53,7 +53,7 @@ public record ProgramPolicy(
 
     /** Returns how long {@code --once} waits by default. The time always covers a failover after a crash. */
     Duration defaultStartDeadline() {
-        return Durations.max(worstCaseFailover.plus(JOIN_ALLOWANCE), MIN_LEADER_TIMEOUT);
+        return Durations.max(worstCaseFailover.plus(JOIN_ALLOWANCE), MIN_START_DEADLINE);
     }
 
     /** Unless leadership is renewed, the program receives SIGTERM when a quarter of the validity period remains. */

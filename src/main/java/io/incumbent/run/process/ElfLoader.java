@@ -42,7 +42,7 @@ public final class ElfLoader {
         return Optional.empty();
     }
 
-    /** Compares the magic number, the word size with the byte order, and the instruction set. */
+    /** Compares the magic number, the word size and byte order (two bytes at EI_CLASS), and the instruction set. */
     private static boolean hasSameArchitecture(ByteBuffer header, ByteBuffer own) {
         return header.limit() == HEADER_SIZE
                 && own.limit() == HEADER_SIZE

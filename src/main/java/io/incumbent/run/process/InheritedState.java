@@ -44,7 +44,7 @@ public record InheritedState(long openFileLimit, SignalState signals) {
         boolean isOriginal = own.soft() < own.hard()
                 || ImageMode.current() == ImageMode.NATIVE_RUN
                 || Kernel.readProcSelf("cmdline", StandardCharsets.ISO_8859_1).stream()
-                        .takeWhile(argument -> !argument.equals("run"))
+                        .takeWhile(argument -> !argument.equals("run")) // The rest may be the program's options.
                         .anyMatch("-XX:-MaxFDLimit"::equals);
         if (isOriginal) {
             return own.soft();

@@ -108,7 +108,7 @@ final class SupervisorPipes {
 
     /** Returns the exit code that the supervisor has reported, if any. The supervisor must have exited. */
     synchronized OptionalInt jobExitCode() {
-        close(); // This reads the result.
+        close(); // Closing reads the result pipe into the fields.
         return jobExitCode;
     }
 
@@ -124,7 +124,7 @@ final class SupervisorPipes {
             return;
         }
         closed = true;
-        control.close(); // This makes a blocked send fail and release the lock.
+        control.close(); // This makes a blocked send fail and release the lock on messages.
         synchronized (messages) {
             try (messages;
                     var in = new FileInputStream("/proc/self/fd/" + result.readEnd())) {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Wraps the election's connection pool, keeps it small, and tracks how long it has been exhausted.
  *
  * <p>The election's calls are short but often start at the same moment. So that they share one connection, a call waits
- * briefly for the others to finish, which is usually faster than opening a connection. If they take longer, it uses
- * another connection, so a hung call delays it only by that wait and a login. It waits even if a spare connection is
- * already open, because that connection would otherwise stay in use and never be closed as idle.
+ * briefly for the others to finish, which is usually faster than opening a connection. After that wait, the call uses
+ * another connection, so a hung call delays the others only by the wait and a login. A call waits even if a spare
+ * connection is already open, because that connection would otherwise stay in use and never be closed as idle.
  */
 public final class MonitoredPool {
 
@@ -40,7 +40,7 @@ public final class MonitoredPool {
 
     /** Runs {@code work} on a connection that no other call uses at the same time. */
     public <T> T withConnection(ConnectionPool.Work<T> work) throws SQLException {
-        addBorrower();
+        waitAndAddBorrower();
         try (var connection = getConnection()) {
             return work.run(connection);
         } finally {
@@ -48,7 +48,7 @@ public final class MonitoredPool {
         }
     }
 
-    private void addBorrower() throws SQLException {
+    private void waitAndAddBorrower() throws SQLException {
         lock.lock();
         try {
             long remainingNanos = sharingTimeout.toNanos();

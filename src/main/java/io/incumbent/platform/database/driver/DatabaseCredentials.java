@@ -92,10 +92,10 @@ class DatabaseCredentials implements CredentialsProvider {
 
     private void warnAboutIgnoredFiles() {
         boolean usesUrlLogin = !config.ignoreUrlCredentials();
-        if (usesUrlLogin && config.usernameFile().isPresent() && PostgresUri.hasParameter(config.url(), "user")) {
+        if (usesUrlLogin && usernameFile.isPresent() && PostgresUri.hasParameter(config.url(), "user")) {
             LOG.warn(USERNAME_FILE + " is ignored for incumbent.database.url. Remove the user from the URL");
         }
-        if (usesUrlLogin && config.passwordFile().isPresent() && PostgresUri.hasParameter(config.url(), "password")) {
+        if (usesUrlLogin && passwordFile.isPresent() && PostgresUri.hasParameter(config.url(), "password")) {
             LOG.warn(PASSWORD_FILE + " is ignored for incumbent.database.url. Remove the password from the URL");
         }
     }

@@ -37,15 +37,18 @@ final class RateLimit {
 
     private final double configuredLimit;
     private double adaptiveLimit = UNLIMITED;
+    private Deadline nextDecrease;
+    private int underusedSeconds;
+
     private double tokens;
     private long refilledAt;
+
+    // Requests are counted in consecutive windows of one second.
     private long windowStart;
     private int sentInWindow;
     private int sentInPreviousWindow;
-    private int underusedSeconds;
     private int throttledInWindow;
     private int throttledInPreviousWindow;
-    private Deadline nextDecrease;
 
     /** @param perSecond the positive maximum rate, or empty for no limit until the target throttles */
     RateLimit(OptionalDouble perSecond, long now) {
@@ -91,7 +94,6 @@ final class RateLimit {
         tokens++;
     }
 
-    /** Records a throttling response from the target. */
     void recordThrottled(long now) {
         advanceWindow(now);
         throttledInWindow++;
@@ -113,10 +115,12 @@ final class RateLimit {
     }
 
     private void refill(long now) {
-        double limit = limit();
-        double capacity = limit == UNLIMITED ? 1 : Math.max(1, BURST_SECONDS * limit);
-        double newTokens = limit == UNLIMITED ? 1 : limit * (now - refilledAt) / NANOS_PER_SECOND;
-        tokens = Math.min(capacity, tokens + newTokens);
+        if (limit() == UNLIMITED) {
+            tokens = Math.min(1, tokens + 1);
+        } else {
+            double capacity = Math.max(1, BURST_SECONDS * limit());
+            tokens = Math.min(capacity, tokens + limit() * (now - refilledAt) / NANOS_PER_SECOND);
+        }
         refilledAt = now;
     }
 

@@ -73,8 +73,6 @@ public interface ClaimStore {
     record Extension(Set<ClaimHandle> extended, Set<ClaimHandle> lost) {}
 
     /**
-     * The result of reporting outcomes.
-     *
      * @param settled the claims whose outcomes were recorded. Claims that were no longer held are left unchanged.
      * @param notLeader whether some outcomes were not recorded because this instance is not the leader
      */
@@ -83,8 +81,6 @@ public interface ClaimStore {
     sealed interface ClaimResult {
 
         /**
-         * The claim succeeded.
-         *
          * @param signals the claimed signals in order of arrival, or an empty list if none is due
          * @param more whether more signals may be due
          * @param requestedAt the time from which the claim's duration is measured, on this process's monotonic clock

@@ -89,8 +89,8 @@ class ClaimTransactions {
             var sources = paused.removeFrom(request.sources());
             var completions = request.completions();
             if (!completions.areRecorded() && marks.markFor(sources).isPresent()) {
-                // A completion can unblock a signal that was due before the low-water mark. Record the completions
-                // separately, so that the mark is lowered before the claim reads it.
+                // The claim skips signals that were due before the low-water mark, and a completion can unblock such a
+                // signal. Record the completions in an earlier transaction, which lowers the mark for this claim.
                 settle(completions.unrecorded());
                 completions.markRecorded();
             }
@@ -102,7 +102,7 @@ class ClaimTransactions {
                     marks.markFor(sources),
                     claimDuration,
                     limit);
-            var result = runAfter(completions, statement).map(Claimed::merge);
+            var result = completeAndClaim(completions, statement).map(Claimed::merge);
             var changedPauses = result.flatMap(Claimed::changedPauses);
             if (changedPauses.isEmpty()) {
                 result.ifPresent(batch -> {
@@ -129,7 +129,7 @@ class ClaimTransactions {
     }
 
     /** Records the completions and then runs the claim, in one transaction. */
-    private Optional<List<Claimed>> runAfter(Completions completions, FencedStatement<Claimed> claim)
+    private Optional<List<Claimed>> completeAndClaim(Completions completions, FencedStatement<Claimed> claim)
             throws SQLException {
         if (completions.areRecorded()) {
             return runRetryingConflicts(claim);
@@ -189,7 +189,7 @@ class ClaimTransactions {
                 (claim, outcome) -> (outcome instanceof Outcome.Completed ? completed : others).put(claim, outcome));
 
         var dueTimes = new ArrayList<Instant>();
-        var settled = new HashSet<>(complete(completed, dueTimes::add));
+        var settled = new HashSet<>(settleCompleted(completed, dueTimes::add));
         var settledOthers = settleOthers(others, dueTimes::add);
         settledOthers.ifPresent(settled::addAll);
 
@@ -198,7 +198,8 @@ class ClaimTransactions {
         return new Settlement(settled, /* notLeader= */ settledOthers.isEmpty());
     }
 
-    private Set<ClaimHandle> complete(Map<ClaimHandle, Outcome> outcomes, Consumer<Instant> onDue) throws SQLException {
+    private Set<ClaimHandle> settleCompleted(Map<ClaimHandle, Outcome> outcomes, Consumer<Instant> onDue)
+            throws SQLException {
         if (outcomes.isEmpty()) {
             return Set.of();
         }

@@ -68,11 +68,6 @@ public interface ManualRetry {
         record NotFound() implements RetryResult {}
     }
 
-    /**
-     * The result of a bulk retry.
-     *
-     * @param retried the number of signals that were requeued
-     * @param more whether more signals match the selection
-     */
+    /** @param more whether more signals match the selection than were retried */
     record BulkResult(int retried, boolean more) {}
 }
