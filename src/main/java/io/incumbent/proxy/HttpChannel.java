@@ -85,14 +85,14 @@ final class HttpChannel extends ChannelDuplexHandler {
         return inputEnded ? Transfer.CLOSED : Transfer.PENDING;
     }
 
-    /** Encodes a part of a message for the next {@link #flushOutput}. */
+    /** Passes a part of a message through the encoder to {@link #write}. It is sent by {@link #flushOutput}. */
     void send(Object part) {
         if (!broken) {
             var _ = socket.write(part, socket.voidPromise());
         }
     }
 
-    /** Collects the output of the encoder. */
+    /** Intercepts the output of the encoder, and collects it in one buffer instead of writing it to the socket. */
     @Override
     public void write(ChannelHandlerContext unused, Object message, ChannelPromise promise) {
         var bytes = (ByteBuf) message;
@@ -111,7 +111,7 @@ final class HttpChannel extends ChannelDuplexHandler {
             return;
         }
         output = null;
-        int size = bytes.capacity();
+        int size = bytes.capacity(); // The whole buffer stays allocated until the write has finished.
         var written = context.writeAndFlush(bytes);
         if (!written.isDone()) {
             buffers.onSendBlocked(System.nanoTime());
@@ -155,9 +155,9 @@ final class HttpChannel extends ChannelDuplexHandler {
     }
 
     /** Sets whether closing resets the connection. The kernel applies this even if the process is killed. */
-    void setResetOnClose(boolean reset) {
+    void setResetOnClose(boolean enabled) {
         if (socket.isOpen()) {
-            socket.config().setSoLinger(reset ? 0 : -1);
+            socket.config().setSoLinger(enabled ? 0 : -1);
         }
     }
 

@@ -23,8 +23,8 @@ public final class DnsCache {
      *
      * <p>Each setting exists as a security property and as a system property, which the JVM reads only if the security
      * property is not set. Setting the system properties therefore preserves the operator's values. Only the negative
-     * TTL has a default security property, which has to be replaced. That must happen last, because it initializes
-     * logging, which resolves the local hostname and thereby makes the JVM read all of these properties.
+     * TTL has a default security property, which has to be replaced. Replacing it must come last, because doing so
+     * initializes logging, which resolves the local hostname and thereby makes the JVM read all of these properties.
      */
     public static void configure() {
         setIfAbsent("sun.net.inetaddr.ttl", "5");

@@ -18,10 +18,7 @@ record GapTable(InstanceIdentity identity) {
 
     private static final SqlStatement UPDATE_CAUSE = SqlStatement.load("election/history.sql", "update_gap_cause");
 
-    /**
-     * Records why there was no leader, and returns the number of updated gaps. It has no effect if another instance has
-     * already done so, or if there is no matching gap.
-     */
+    /** Returns the number of updated gaps, which is zero if no gap matches or its cause was already reported. */
     int recordCause(Connection connection, GapCause cause) throws SQLException {
         return UPDATE_CAUSE
                 .with("group_name", identity.group())

@@ -119,11 +119,10 @@ record LeadershipTable(
         }
         // Maintenance mode blocks only a failover, which is the takeover of a term that was not released. An instance
         // that reclaims its own row after a promotion is not failing over.
-        boolean isFailoverPaused =
-                successor == null && result.getBoolean("paused") && !row.get().released();
         boolean ledBeforePromotion =
                 isInherited(result) && row.get().record().instance().equals(identity.instance());
-        if (isFailoverPaused && !ledBeforePromotion) {
+        boolean isFailover = successor == null && !row.get().released() && !ledBeforePromotion;
+        if (isFailover && result.getBoolean("paused")) {
             return new TermResponse.Reserved(PAUSED_RETRY_DELAY);
         }
         return isInherited(result)
@@ -142,8 +141,8 @@ record LeadershipTable(
     }
 
     /**
-     * Writes an instance heartbeat by running a dummy claim and release. This also caches their query plans for the
-     * next real claim, which matters because planning takes longer than execution.
+     * Runs a dummy claim and release to cache their query plans, because planning takes longer than execution. Every
+     * claim includes an instance heartbeat, so this also writes one.
      *
      * <p>Both statements use bid 0, which always counts as released, so no term is granted. The claim uses an empty
      * group name, for which it takes no fence lock.
@@ -203,7 +202,10 @@ record LeadershipTable(
                 .queryOne(connection, row -> ReadResponse.valueOf(row.getString("state")));
     }
 
-    /** Also records that this standby is available if the leader is about to step down. */
+    /**
+     * Caps an expiry that is too far ahead, starts the waiting period after a promotion, and reads the term's state. If
+     * the leader is about to step down, the read also records that this standby is available.
+     */
     private SqlStatement capExpiryAndRead(String group) {
         return CAP_EXPIRY
                 .with("group_name", group)

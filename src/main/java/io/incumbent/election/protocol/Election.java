@@ -54,7 +54,8 @@ public final class Election {
             case Standby standby -> nextForStandby(standby, event, now);
             case Candidate candidate -> candidateTransitions.next(candidate, event, now);
             case Leader leader -> {
-                var step = promotionTransitions.after(leaderTransitions.next(leader, event, now), event, now);
+                var step = leaderTransitions.next(leader, event, now);
+                step = promotionTransitions.after(step, event, now);
                 yield rideThroughTransitions.after(step, event, now);
             }
             case SteppingDown steppingDown -> stepDownTransitions.next(steppingDown, event, now);
@@ -80,9 +81,9 @@ public final class Election {
                         shouldBid ? new AcquireLease(bid, Optional.empty(), timeout) : new ProbeLease(bid, timeout));
             }
             case Event.ReleaseNotified(var isSuccessor, var released) -> {
-                // If this standby is the successor, or its known leader has released the lease, it bids immediately and
-                // skips the rate limit (notBefore). The others may be waiting for it, as the successor or because it
-                // has the best rank. This cannot flood the store, because each leader releases its lease only once.
+                // A release normally leads to a bid after some jitter, and not before the rate limit (notBefore). The
+                // successor, and a standby whose known leader has released, skip both, because the others may wait for
+                // them as successor or by rank. This cannot flood the store: each leader releases its lease only once.
                 boolean leaderReleased = released.isPresent()
                         && released.equals(role.leader().map(it -> it.record().bid()));
                 var bidAt = isSuccessor || leaderReleased
@@ -92,8 +93,8 @@ public final class Election {
                         role.bidAt().earlier(bidAt), role.notBefore().earlier(bidAt));
                 yield Step.to(sooner.withoutKnownLeader());
             }
-            // While a standby has promised a leader not to bid, it probes the lease whenever a bid is due. Its last
-            // probe has already waited for the rate limit, so the bid can follow immediately.
+            // During a promise not to bid, each bid that was due became a probe of the lease. The last probe already
+            // waited for the rate limit, so the real bid can follow immediately.
             case Event.PromiseEnded() -> Step.to(role.withSchedule(new Deadline(now), new Deadline(now)));
             case Event.ClockJumped() -> Step.to(role.withoutKnownLeader());
             case Event.StopRequested _ -> Step.to(new Stopped(role.bid()));

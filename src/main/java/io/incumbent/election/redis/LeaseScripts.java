@@ -101,8 +101,8 @@ final class LeaseScripts {
             """;
 
     /**
-     * Lua helpers for releases and reservations. The hash field {@code left} holds the last released bid, in which the
-     * maximum bid number covers every bid of an instance. A reservation is ignored if it has no expiry or more time
+     * Lua helpers for releases and reservations. The hash field {@code left} holds the last released bid. Releasing the
+     * maximum bid number releases all bids of that instance. A reservation is ignored if it has no expiry or more time
      * remaining than its original duration, which means that its expiry was removed or the clock jumped back.
      */
     private static final String RELEASE_FUNCTIONS = """
@@ -118,7 +118,10 @@ final class LeaseScripts {
             end
             """.replace("${allBids}", Long.toString(Long.MAX_VALUE));
 
-    /** Builds the array that {@link LeaseReply} reads. */
+    /**
+     * Builds the array that {@link LeaseReply} reads. A script that sets {@code reports_replicas} also gets the state
+     * of the replication, and {@code synchronizations}, which counts how often replicas have connected.
+     */
     private static final String DESCRIBE_FUNCTION =
             """
             local reports_replicas = false
@@ -265,8 +268,8 @@ final class LeaseScripts {
 
     /**
      * Stores a reply, unless it is empty, and returns the mailbox: the request, the replies and the last release. The
-     * replies are one line for each instance, newest first. Their number is limited, because each stopped instance
-     * leaves one behind.
+     * replies are one line for each instance, newest first. A departure is permanent, so no later reply replaces it.
+     * The number of replies is limited, because each stopped instance leaves one behind.
      */
     static final String READ_MAILBOX = MAILBOX_FUNCTIONS + """
             local reply, max_replies = ARGV[2], 256

@@ -28,7 +28,7 @@ record SessionState(
 
     enum StopLimit {
         ENFORCED,
-        /** Only a failback is waiting, so the deadline is extended rather than risking two active replicas. */
+        /** A failback can wait, so the session's deadline keeps being extended to avoid two active replicas. */
         WAIVED,
         /** The stop timeout was waived, and has passed. */
         EXCEEDED
@@ -62,7 +62,7 @@ record SessionState(
         return stopLimit == StopLimit.EXCEEDED ? WorkState.OVERDUE : WorkState.STOPPING;
     }
 
-    /** Returns whether a session may be working, in which case nothing may be released. */
+    /** Returns whether a session may be working, in which case the term and the lease must not be released. */
     boolean isActive() {
         return grant instanceof Grant.Active;
     }

@@ -37,8 +37,7 @@ import java.util.function.Supplier;
 public final class Sessions implements TermWork, TransitionListener {
 
     /**
-     * The settings of the {@link SessionMachine}.
-     *
+     * @param period the configured leadership validity period
      * @param schema the schema of {@code incumbent_fence}, once it is known
      */
     public record Settings(String group, Duration period, Duration stopTimeout, Supplier<Optional<String>> schema) {}
@@ -67,7 +66,7 @@ public final class Sessions implements TermWork, TransitionListener {
     // Only tasks of the serial executor use the following fields, except that other threads read the state.
     private final SessionExecutor sessionExecutor;
     private final List<Runnable> awaitingStop = new ArrayList<>();
-    private CompletableFuture<Boolean> failbackTimedOut = new CompletableFuture<>();
+    private CompletableFuture<Boolean> workOverdue = new CompletableFuture<>();
     private volatile SessionState state = SessionState.INITIAL;
     private Optional<Deadline> timer = Optional.empty();
 
@@ -137,13 +136,13 @@ public final class Sessions implements TermWork, TransitionListener {
     @Override
     public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
         var stopped = new CompletableFuture<Boolean>();
-        var timedOut = new CompletableFuture<Boolean>();
+        var overdue = new CompletableFuture<Boolean>();
         serial.execute(() -> {
             awaitingStop.add(() -> stopped.complete(true));
-            failbackTimedOut = timedOut;
+            workOverdue = overdue;
             process(new SessionEvent.FailbackRequested());
         });
-        var _ = threads.await(CompletableFuture.anyOf(stopped, timedOut, abandoned), Deadline.MAX_DELAY);
+        var _ = threads.await(CompletableFuture.anyOf(stopped, overdue, abandoned), Deadline.MAX_DELAY);
         return stopped.isDone() ? Optional.empty() : Optional.of(stopped);
     }
 
@@ -172,20 +171,20 @@ public final class Sessions implements TermWork, TransitionListener {
      * Wraps the executor of the election's commands, so that the term and the lease are not released while a session
      * may be working. A handover drains the session first, but a leader that a store contradicts steps down without it.
      *
-     * <p>No session can start work after a release, because the election publishes its new role before it issues one.
-     * Delaying a release is safe, because it applies only to its own bid and earlier ones.
+     * <p>The election publishes that it is no longer the leader before it issues a release, so no session can start
+     * work afterward. A delayed release cannot end a later term, because it covers only its own bid and earlier ones.
      */
     public Consumer<Command> delayingReleases(Consumer<Command> executor) {
         return command -> {
             if (command instanceof Command.ReleaseTerm || command instanceof Command.ReleaseLease) {
-                serial.execute(() -> release(() -> executor.accept(command)));
+                serial.execute(() -> releaseWhenIdle(() -> executor.accept(command)));
             } else {
                 executor.accept(command);
             }
         };
     }
 
-    private void release(Runnable release) {
+    private void releaseWhenIdle(Runnable release) {
         if (!state.isActive()) {
             release.run();
             return;
@@ -222,7 +221,7 @@ public final class Sessions implements TermWork, TransitionListener {
                 .ifPresent(sessionExecutor::execute);
         reportWork();
         if (state.work() == WorkState.OVERDUE) {
-            failbackTimedOut.complete(true);
+            workOverdue.complete(true);
         }
         if (!state.isActive()) {
             var waiting = List.copyOf(awaitingStop);
@@ -234,10 +233,10 @@ public final class Sessions implements TermWork, TransitionListener {
     private void reportWork() {
         var work = state.work();
         if (work == WorkState.RUNNING && startConfirmation.isPresent()) {
-            var startedAt = startConfirmation.get().effectiveAt();
-            if (startedAt.isEmpty() || !startedAt.get().hasPassed(ticker.nanos())) {
+            var runningFrom = startConfirmation.get().effectiveAt();
+            if (runningFrom.isEmpty() || !runningFrom.get().hasPassed(ticker.nanos())) {
                 work = WorkState.STARTING;
-                startedAt.ifPresent(this::setTimer);
+                runningFrom.ifPresent(this::setTimer); // The tick will report the work as running.
             }
         }
         eligibility.work().reportState(work, state.grant() instanceof Grant.Active active ? active.term() : Term.NONE);

@@ -49,8 +49,6 @@ final class BootTimeTicker implements Ticker {
     }
 
     /**
-     * {@inheritDoc}
-     *
      * @throws IllegalStateException if the clock cannot be read. No deadline can be checked in that case, and returning
      *     an earlier reading would extend the leadership validity period.
      */
@@ -71,13 +69,9 @@ final class BootTimeTicker implements Ticker {
         // The array is a 64-bit struct timespec: seconds, then nanoseconds. Allocating it costs 64 bytes and a few
         // nanoseconds. A thread-local buffer would not help, because most virtual threads are short-lived.
         var time = new long[2];
-        int status = call(MemorySegment.ofArray(time));
-        return status == 0 ? time[0] * NANOS_PER_SECOND + time[1] : -1;
-    }
-
-    private int call(MemorySegment time) {
         try {
-            return (int) DOWNCALL.invokeExact(function, clock, time);
+            int status = (int) DOWNCALL.invokeExact(function, clock, MemorySegment.ofArray(time));
+            return status == 0 ? time[0] * NANOS_PER_SECOND + time[1] : -1;
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Stores what only monitoring needs to know about an invocation. */
+/** Stores the expected schedule of a job, and its missed, skipped and restarted runs. Only monitoring reads them. */
 public final class JobMonitoring {
 
     private static final Log LOG = Log.of(JobMonitoring.class);
@@ -60,7 +60,7 @@ public final class JobMonitoring {
                 .execute(connection);
     }
 
-    /** Tries to store that this invocation has given up. The write succeeds if only Redis is unavailable. */
+    /** Tries to store that this invocation gave up without running the job. A Redis outage does not prevent this. */
     public void recordMiss() {
         storeMiss(Optional.empty());
     }

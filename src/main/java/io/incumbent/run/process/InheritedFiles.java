@@ -63,8 +63,7 @@ public final class InheritedFiles {
      * close-on-exec, and a native binary does the same with its own executable.
      */
     private static boolean isRuntimeFile(String name) throws IOException {
-        var executable = PortableLayout.runningBinary();
-        return name.matches(JVM_FILE_PATTERN) || name.equals(executable.toString());
+        return name.equals(PortableLayout.runningBinary().toString()) || name.matches(JVM_FILE_PATTERN);
     }
 
     /** Returns the flags for reopening a descriptor. The permissions of its link in /proc show its access mode. */

@@ -25,7 +25,7 @@ record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetrie
 
     private static final int MAX_SCANNED_ROWS = 20_000;
 
-    /** How far the order of IDs can differ from the order of arrival without affecting the order of a replay. */
+    /** How many rows after a page {@link #withEarlierArrivals} searches. Signals beyond may replay out of order. */
     private static final int LOOKAHEAD_ROWS = 10_000;
 
     private static final String FILE = "webhook/queue_operations.sql";
@@ -49,7 +49,7 @@ record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetrie
     }
 
     Page pageAfter(Connection connection, UUID after) throws SQLException {
-        var end = findEnd(connection, after, MAX_SCANNED_ROWS);
+        var end = findScanEnd(connection, after, MAX_SCANNED_ROWS);
         var matches = select(connection, after, end, Optional.empty(), PAGE_SIZE);
         var next = matches.size() == PAGE_SIZE ? Optional.of(matches.getLast().signal()) : end;
         return new Page(matches, next);
@@ -65,19 +65,20 @@ record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetrie
             return page;
         }
         var after = page.next().get();
-        var earlier =
-                select(connection, after, findEnd(connection, after, LOOKAHEAD_ROWS), lastArrival, LOOKAHEAD_ROWS);
+        var end = findScanEnd(connection, after, LOOKAHEAD_ROWS);
+        var earlier = select(connection, after, end, lastArrival, LOOKAHEAD_ROWS);
         return new Page(Stream.concat(page.matches().stream(), earlier.stream()).toList(), page.next());
     }
 
     /** Returns the ID that is this many rows further on, or empty if the table ends before it. */
-    private static Optional<UUID> findEnd(Connection connection, UUID after, int rows) throws SQLException {
+    private static Optional<UUID> findScanEnd(Connection connection, UUID after, int rows) throws SQLException {
         return SELECT_SCAN_END
                 .with("after", after)
                 .with("rows", rows)
                 .queryFirst(connection, row -> row.getObject("signal", UUID.class));
     }
 
+    /** @param arrivedBefore if present, only signals with an ordering key and an earlier arrival match */
     private List<Match> select(
             Connection connection, UUID after, Optional<UUID> end, Optional<Long> arrivedBefore, int limit)
             throws SQLException {

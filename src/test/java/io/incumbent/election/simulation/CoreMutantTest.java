@@ -152,7 +152,7 @@ class CoreMutantTest {
             new CoreMutant(
                     "releases while the session is working",
                     "session/Sessions",
-                    "serial.execute(() -> release(() -> executor.accept(command)));",
+                    "serial.execute(() -> releaseWhenIdle(() -> executor.accept(command)));",
                     "executor.accept(command);",
                     Invariant.P9_ONE_ACTIVE_SESSION),
             new CoreMutant(

@@ -24,7 +24,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
 
     /** Found in the key of every setting that concerns Incumbent. A file may also contain unrelated keys. */
-    private static final Pattern PREFIX = Pattern.compile("(?i)incumbent|quarkus");
+    private static final Pattern RELEVANT_KEY = Pattern.compile("(?i)incumbent|quarkus");
     /** Matches an odd number of backslashes at the end of a line, which continues it on the next line. */
     private static final Pattern CONTINUED = Pattern.compile("(?<!\\\\)(\\\\\\\\)*\\\\$");
 
@@ -93,7 +93,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
                 .map(TextFile::withoutByteOrderMark)
                 .collect(Collectors.toSet());
         for (var entry : entries) {
-            if (PREFIX.matcher(entry.key()).find() && !found.contains(entry.key())) {
+            if (RELEVANT_KEY.matcher(entry.key()).find() && !found.contains(entry.key())) {
                 var cause = "the line cannot be parsed. Save the file with LF or CRLF line endings, not CR.";
                 throw new ConfigurationException(errorMessage(path, entry.lineNumber(), cause));
             }
@@ -108,7 +108,8 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
         try {
             var text = TextFile.withoutByteOrderMark(new String(Files.readAllBytes(path), UTF_8));
             // Read as UTF-8, text in UTF-16 or UTF-32 has NUL characters between its letters.
-            if (text.contains("\0") && PREFIX.matcher(text.replace("\0", "")).find()) {
+            if (text.contains("\0")
+                    && RELEVANT_KEY.matcher(text.replace("\0", "")).find()) {
                 int lineNumber =
                         (int) text.substring(0, text.indexOf('\0') + 1).lines().count();
                 throw new ConfigurationException(
@@ -128,9 +129,10 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
      * @throws IllegalArgumentException if the property contains a malformed Unicode escape
      */
     static Optional<Entry> parseProperty(int lineNumber, List<String> rest) {
+        boolean canContinue = !COMMENT.matcher(rest.getFirst()).matches();
         int end = 1;
-        while (end < rest.size()
-                && !COMMENT.matcher(rest.getFirst()).matches()
+        while (canContinue
+                && end < rest.size()
                 && CONTINUED.matcher(rest.get(end - 1)).find()) {
             end++;
         }

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Follows the lock holders from one query to the next. It performs no I/O, and is not thread-safe.
+ * Follows the lock holders from one query to the next. A holder is due for termination once it has waited for its
+ * client for longer than its limit without making progress. This class performs no I/O, and is not thread-safe.
  *
  * <p>All times count from this process's own observations, so that neither the server's clock nor the work that a
  * transaction did before it took the lock can shorten a limit.
@@ -53,7 +54,7 @@ final class StallTracker {
             var seen = observations
                     .getOrDefault(holder.key(), new Observation(holder, now, now, /* blocking= */ false))
                     .followedBy(holder, now);
-            if (deadline(seen).filter(deadline -> deadline.hasPassed(now)).isPresent()) {
+            if (Deadline.isDue(deadline(seen), now)) {
                 stalled.add(holder);
                 seen = new Observation(holder, seen.firstSeen(), /* unchangedSince= */ now, seen.blocking());
             }

@@ -41,8 +41,8 @@ final class SchemaLock {
     private SchemaLock() {}
 
     /**
-     * Makes the connection send each statement as a single message. PostgreSQL stops its idle timeouts once the first
-     * message of a request is complete, so a host that is lost between two messages would keep the lock. The other
+     * Makes the driver send each statement as one message instead of several. PostgreSQL stops its idle timeouts after
+     * the first message of a statement, so a host that is lost between two messages would keep the lock. The other
      * instances could not terminate its session either, if the migration runs under the schema owner's role.
      *
      * <p>While this is enabled, statements that are sent together in autocommit mode do not form one transaction.
@@ -74,7 +74,7 @@ final class SchemaLock {
     /** Sets the timeouts of the session that will hold the lock. */
     static void setTimeouts(Connection connection, SchemaConfig config, Duration lockTimeout) throws SQLException {
         Sql.execute(connection, "SET default_transaction_isolation = 'read committed'");
-        setTimeouts(connection, config, lockTimeout, /* local */ false);
+        applyTimeouts(connection, config, lockTimeout, /* local= */ false);
         try {
             Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local */ false);
         } catch (SQLException _) {
@@ -86,7 +86,7 @@ final class SchemaLock {
     static void beginTransaction(Connection connection, SchemaConfig config, Duration lockTimeout) throws SQLException {
         connection.setAutoCommit(false);
         Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-        setTimeouts(connection, config, lockTimeout, /* local */ true);
+        applyTimeouts(connection, config, lockTimeout, /* local= */ true);
         var savepoint = connection.setSavepoint();
         try {
             Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, /* local */ true);
@@ -96,7 +96,8 @@ final class SchemaLock {
         connection.releaseSavepoint(savepoint);
     }
 
-    private static void setTimeouts(Connection connection, SchemaConfig config, Duration lockTimeout, boolean local)
+    /** @param local whether the timeouts last only for the current transaction, instead of the session */
+    private static void applyTimeouts(Connection connection, SchemaConfig config, Duration lockTimeout, boolean local)
             throws SQLException {
         SET_TIMEOUTS
                 .with("local", local)

@@ -66,7 +66,7 @@ final class OutageBuffer<T> {
         this.ticker = ticker;
     }
 
-    /** Appends an entry, or returns false if the buffer is full or closed. An empty buffer accepts any size. */
+    /** Appends an entry, or returns false if the buffer is full or closed. Any size fits while nothing is retained. */
     synchronized boolean offer(Entry<T> entry) {
         boolean full = !retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes;
         // A copy of a retained entry needs no capacity, because it is never retained itself.
@@ -83,10 +83,10 @@ final class OutageBuffer<T> {
         if (!contains(entry)) {
             return;
         }
-        var original = retained.putIfAbsent(identityOf(entry), entry.id());
-        if (original == null) {
+        var retainedId = retained.putIfAbsent(identityOf(entry), entry.id());
+        if (retainedId == null) {
             retainedBytes += entry.bytes();
-        } else if (!original.equals(entry.id())) {
+        } else if (!retainedId.equals(entry.id())) {
             remove(entry);
         }
     }
@@ -123,8 +123,8 @@ final class OutageBuffer<T> {
     }
 
     /**
-     * Returns the oldest entries of one source without removing them. If all sources are waiting to retry, this method
-     * blocks for up to the retry interval and returns no entries. A source that keeps failing does not stop the others.
+     * Returns the oldest entries of one source without removing them. Sources that are waiting to retry are skipped, so
+     * they do not delay the others. If only such sources remain, blocks for up to the retry interval and returns none.
      */
     synchronized List<Entry<T>> nextBatch(int maxSize) throws InterruptedException {
         long now = ticker.nanos();
