@@ -67,15 +67,15 @@ final class BufferPool {
         return loan;
     }
 
-    /** Shrinks idle buffers. Queued data still occupies memory, so a loan ends only once its data fits the buffer. */
+    /** Takes back idle loans while too much is lent. */
     void reclaim(long now) {
         while (freeBytes < reclaimBelowBytes && !loans.isEmpty() && now - loans.getFirst().idleAt >= 0) {
             var loan = loans.getFirst();
-            loan.resize(/* lentBytes= */ 0);
+            loan.resize(/* extraBytes= */ 0);
             if (loan.queuedDataFits()) {
                 loan.repay();
             } else {
-                loan.extend(now);
+                loan.extend(now); // Shrinking the buffer has not freed its queued data, so check again later.
             }
         }
     }
@@ -83,9 +83,9 @@ final class BufferPool {
     final class Loan {
 
         private final SocketChannel socket;
-        private int loanBytes;
-        private int retainedBytes;
-        private int bufferBytes;
+        private int loanBytes; // The amount that the pool has lent.
+        private int retainedBytes; // See retain().
+        private int bufferBytes; // The size that was last set on the socket.
         private long idleAt;
 
         private Loan(SocketChannel socket) {
@@ -106,7 +106,7 @@ final class BufferPool {
             return loanBytes;
         }
 
-        /** Sets how much the buffer keeps after the loan has been taken back. The caller accounts for that memory. */
+        /** Keeps the buffer this much above its base size even without a loan. The caller accounts for that memory. */
         void retain(int retained) {
             retainedBytes = retained;
         }
@@ -130,8 +130,8 @@ final class BufferPool {
             loanBytes = 0;
         }
 
-        private void resize(int lentBytes) {
-            int size = baseBytes + Math.max(lentBytes, retainedBytes);
+        private void resize(int extraBytes) {
+            int size = baseBytes + Math.max(extraBytes, retainedBytes);
             if (size != bufferBytes && socket.isOpen()) {
                 bufferBytes = size;
                 var option = direction == Direction.RECEIVE ? ChannelOption.SO_RCVBUF : ChannelOption.SO_SNDBUF;

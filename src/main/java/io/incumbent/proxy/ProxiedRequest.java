@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the request line and the headers from a client, and rewrites them for the next hop. */
+/**
+ * Validates the <em>head</em> (request line and headers) of a request, and rewrites it for the next hop. A request that
+ * another instance's proxy has <em>forwarded</em> may be <em>returned</em> to it with {@link Rejection#RETURNED}.
+ */
 final class ProxiedRequest {
 
     /** A flag in {@link Headers#FORWARDED}: the client, and not just the sending proxy, expects HTTP 100. */
@@ -45,9 +48,9 @@ final class ProxiedRequest {
     private final boolean keepAlive;
     private final boolean expectsContinue;
     private final boolean webSocket;
-    private final long maxBodyBytes;
+    private final long maxBodyBytes; // The content length, or Long.MAX_VALUE for a chunked body.
     private List<String> proxies; // The instances that have already passed the request to their application.
-    private long memoryBytes;
+    private long memoryBytes; // The memory that the head occupies.
 
     ProxiedRequest(HttpRequest head, long memoryBytes, String clientAddress) {
         var headers = head.headers();
@@ -72,6 +75,7 @@ final class ProxiedRequest {
         }
     }
 
+    /** Returns why the request is invalid, or null if it is valid. Releases a head that could not be decoded. */
     private static @Nullable Rejection defectOf(HttpRequest head) {
         if (head.decoderResult().isFailure()) {
             ReferenceCountUtil.release(head);
@@ -99,7 +103,8 @@ final class ProxiedRequest {
         var clients = new ArrayList<>(headers.getAll(FORWARDED_FOR));
         Headers.removeHopByHop(headers);
         removeReservedHeaders(headers);
-        if (forwarded == null) { // The application sees one hop, whichever instance received the request.
+        // Only the first proxy adds an address, so the application sees one hop even if the request was forwarded.
+        if (forwarded == null) {
             clients.add(clientAddress);
             headers.set(FORWARDED_FOR, String.join(", ", clients));
         }
@@ -159,10 +164,11 @@ final class ProxiedRequest {
         return head;
     }
 
-    /** Frees the head once it cannot be sent again. The method (as bytes and as text) and {@link #forwarded} remain. */
+    /** Frees the head once it cannot be sent again, except for the method and {@link #forwarded}. */
     void discardHead() {
         head.setUri("/").headers().clear();
         proxies = List.of();
+        // The method counts twice, because it is held both as bytes and as text.
         memoryBytes = 2L * head.method().name().length() + (forwarded == null ? 0 : forwarded.length());
     }
 

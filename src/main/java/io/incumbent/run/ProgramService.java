@@ -64,7 +64,7 @@ public class ProgramService {
             throw new ConfigurationException("incumbent.application.socket cannot be used with incumbent run, which"
                     + " starts and stops the program itself. Remove the setting.");
         }
-        OutageLog.logRecoveriesAsWarnings();
+        OutageLog.logRecoveriesAsWarnings(); // By default, incumbent run logs only warnings and errors.
         var options = program.get();
         if (options.once() && election.checksApplicationHealth()) {
             throw new ConfigurationException("incumbent.application.health-url cannot be used with --once. Remove the"
@@ -75,13 +75,12 @@ public class ProgramService {
             LOG.warn("%s does not apply to incumbent run, which kills the program %s after SIGTERM. Use --stop-timeout."
                     .formatted(stopTimeout.getName(), DurationText.of(options.stopTimeout())));
         }
-        var history = new ExitHistory(leadership, identity.group());
         var retentionError = options.job().flatMap(job -> job.checkRetention(retention));
         if (retentionError.isPresent()) {
             throw new ConfigurationException(retentionError.get());
         }
         if (options.job().flatMap(JobOptions::startDeadline).isPresent()) {
-            database.retryUntilStopped();
+            database.retryUntilStopped(); // The job's own deadline limits the wait for the database.
         }
         var runs = options.job()
                 .map(job -> new RunLog(leadership, connections, identity, job, options.command(), ProcessAge::get));
@@ -92,6 +91,7 @@ public class ProgramService {
                 election.trustPeriod(),
                 election.worstCaseFailover(),
                 election.noticeTime());
+        var history = new ExitHistory(leadership, identity.group());
         var thread = loops.create("program", Work.CALLS_STORES);
         this.loop = Optional.of(new ProgramLoop(
                 options,

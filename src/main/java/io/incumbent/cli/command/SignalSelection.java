@@ -78,7 +78,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         return filter;
     }
 
-    /** Returns the filters as typed. A relative time stays relative, so the same command yields the same text. */
+    /** Names a replay by its filters as typed, so a relative time stays the same. The source is matched separately. */
     String filterText() {
         return BULK_FILTERS.stream()
                 .filter(invocation::has)
@@ -101,9 +101,8 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         var before = invocation.option(Options.RECEIVED_BEFORE, Instant.class);
         // Use the instance's clock, because this host's clock may be far from the database's.
         var now = Instant.parse(api.leadership().path("asOf").asText());
-        return filter().put(
-                        "receivedBefore",
-                        before.filter(now::isAfter).orElse(now).toString());
+        var cutoff = before.filter(now::isAfter).orElse(now);
+        return filter().put("receivedBefore", cutoff.toString());
     }
 
     private void requireOrder(String startOption, String endOption) {

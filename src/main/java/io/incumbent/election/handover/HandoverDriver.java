@@ -114,10 +114,9 @@ final class HandoverDriver {
     /** Schedules a tick for the deadline of the current phase, unless an earlier tick is already scheduled. */
     private void setTimer() {
         state.phase().wakeAt().ifPresent(wakeAt -> {
-            var deadline = nextTick.map(wakeAt::earlier).orElse(wakeAt);
-            if (!nextTick.equals(Optional.of(deadline))) {
-                threads.schedule(deadline.remaining(ticker.nanos()), () -> serial.execute(() -> onTimer(deadline)));
-                nextTick = Optional.of(deadline);
+            if (nextTick.isEmpty() || nextTick.get().isAfter(wakeAt)) {
+                threads.schedule(wakeAt.remaining(ticker.nanos()), () -> serial.execute(() -> onTimer(wakeAt)));
+                nextTick = Optional.of(wakeAt);
             }
         });
     }

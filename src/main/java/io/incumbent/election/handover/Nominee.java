@@ -21,8 +21,9 @@ import java.util.Optional;
  * as a probe has seen the successor as ready.
  *
  * @param accepting false once the instance is shutting down. A nomination that was already accepted remains valid.
- * @param request the latest request from a leader
+ * @param request the latest request from a leader, which either asks to prepare for a claim or nominates this instance
  * @param reply the reply to that request, or empty while the claim is being prepared
+ * @param accepted the latest nomination that this instance accepted, until it has ended
  * @param nextResend the earliest time at which the reply is sent again, or empty if it has not been resent yet
  */
 record Nominee(
@@ -91,6 +92,7 @@ record Nominee(
                 List.of(new HandoverCommand.Resend(validReply.get())));
     }
 
+    /** Replies to the request that the claim was prepared for, unless a newer request has replaced it. */
     Step onClaimPrepared(HandoverMessage received, boolean canTakeOver, long now) {
         if (!request.equals(Optional.of(received))) {
             return new Step(this, List.of());

@@ -38,9 +38,7 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
     private static final SqlStatement SELECT_WORK = SqlStatement.load("election/history.sql", "select_work");
 
     /**
-     * The holder of the latest term.
-     *
-     * @param ledFor the time from its election to its last renewal
+     * @param ledFor the time from the holder's election to its last renewal
      * @param state the key of its work state, or empty if it has no work or runs an earlier release
      * @param start present if its work was still starting at its last heartbeat. Earlier releases do not report it.
      */
@@ -50,7 +48,8 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
      * A recorded failure. It is serialized directly in HTTP responses, and documented in META-INF/openapi.yaml.
      *
      * @param quick whether the work had run for less than {@link WorkFailure#STABLE_RUN_TIME}
-     * @param readyFor how long the work had been ready. If this is empty, the status counts only a quick failure.
+     * @param readyFor how long the work had been ready. It is empty if an earlier release recorded the failure, or if
+     *     the session may have closed on purpose. Such a failure affects the group's status only if it is quick.
      * @param readyAfterward the longest time that the work has been ready since, on any instance
      */
     @RegisterForReflection
@@ -77,8 +76,9 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
         return combine(statement(group).query(connection, WorkSnapshot::readRow));
     }
 
+    /** @param group a group name, or an {@code EachGroup.Column} to query several groups at once */
     static SqlStatement statement(Object group) {
-        // Only MAX_FAILURES failures are kept for each instance name, so a longer list could lack some in between.
+        // The table keeps only MAX_FAILURES failures for each instance name, so a longer list could have gaps.
         return SELECT_WORK.with("group_name", group).with("limit", FailureBackoff.MAX_FAILURES);
     }
 
@@ -114,7 +114,7 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
                 row.getString("cause"),
                 row.getObject("exit_code", Integer.class),
                 row.getBoolean("quick"),
-                Optional.ofNullable(row.getObject("ready_ms", Long.class)).map(Duration::ofMillis),
+                duration(row, "ready_ms"),
                 Duration.ofMillis(row.getLong("ready_afterward_ms")));
     }
 }

@@ -51,7 +51,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     /** Whether the lease has been reserved for this instance since there was last a leader. */
     private boolean isSuccessor;
 
-    /** Whether these rules reduced the latest bid to a probe. If so, a real bid is triggered when the wait ends. */
+    /** Whether the latest bid came before {@link #earliestBid} and was only a probe, so a real one must follow. */
     private boolean isDeferring;
 
     /**
@@ -108,9 +108,10 @@ public final class BidPrecedence implements TransitionListener, PollListener {
 
     /**
      * Returns how long to leave a free lease to others. The delay grows with the number of distinct ranks above this
-     * instance's, and is zero if there is none. If this instance ranks last because its work has failed, it takes the
-     * longest delay, provided that a standby has not failed. That standby may not know of the failure yet, and may
-     * still be deferring to this instance.
+     * instance's, and is zero if there is none.
+     *
+     * <p>An instance that ranks last because its work has failed takes the longest delay if the best standby does not
+     * also rank last. That standby may not know of the failure yet, and may still be deferring to this instance.
      */
     private Duration delayByRank(long now) {
         var known = polled;
@@ -122,9 +123,9 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         if (better.isEmpty()) {
             return Duration.ZERO;
         }
-        boolean yieldsToWorking =
+        boolean yieldsAfterFailure =
                 own.failures().ranksLast(interval) && !better.last().failures().ranksLast(interval);
-        int steps = yieldsToWorking ? MAX_STEPS : Math.min(better.size() - 1, MAX_STEPS);
+        int steps = yieldsAfterFailure ? MAX_STEPS : Math.min(better.size() - 1, MAX_STEPS);
         return FIRST_DELAY.plus(DELAY_STEP.multipliedBy(steps));
     }
 
@@ -142,10 +143,25 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         if (before instanceof Role.Standby && step.role() instanceof Role.Bidding) {
             isDeferring = !mayBid(now);
         }
+        observeStores(event, now);
+        if (Deadline.isDue(outage.flatMap(this::resumeDeadline), now)) {
+            outage = Optional.empty(); // The previous leader has had its time to resume.
+        }
+        if (step.role() instanceof Role.Leader) {
+            onLeader(/* leaseExpiry= */ new Deadline(now)); // There is no other leader for a failure to interrupt.
+            outage = Optional.empty();
+        } else if (Deadline.isDue(wakeAt(step.role(), now), now)) {
+            isDeferring = false;
+            inbox.accept(new Event.ReleaseNotified()); // The wait is over, and this event makes a standby bid.
+        }
+    }
+
+    /** Tracks whether the lease is held, free or reserved for this instance, and whether the stores work. */
+    private void observeStores(Event event, long now) {
         switch (event) {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
             when rejected.holder().record().isPresent() -> onLeader(Deadline.after(rejected.remaining(), now));
-            // A probe gets this response whenever the lease is free, even if it is not reserved.
+            // Despite its name, Reserved is also the response to every probe that finds the lease free.
             case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
                 freeSince = freeSince.or(() -> Optional.of(now));
             case Event.LeaseResponded(var _, var _, LeaseResponse.Failed _),
@@ -155,16 +171,6 @@ public final class BidPrecedence implements TransitionListener, PollListener {
             case Event.TermRead _ -> outage = outage.map(it -> it.recoveredBy(now));
             case Event.ReleaseNotified(boolean reservedForSelf, var _) -> isSuccessor |= reservedForSelf;
             case Event _ -> {}
-        }
-        if (Deadline.isDue(outage.flatMap(this::resumeDeadline), now)) {
-            outage = Optional.empty(); // The previous leader has had its time to resume.
-        }
-        if (step.role() instanceof Role.Leader) {
-            onLeader(new Deadline(now));
-            outage = Optional.empty();
-        } else if (Deadline.isDue(wakeAt(step.role(), now), now)) {
-            isDeferring = false;
-            inbox.accept(new Event.ReleaseNotified()); // The wait is over, and this event makes a standby bid.
         }
     }
 

@@ -44,15 +44,14 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
 
     /** Acquires the lease for a bid, or renews it for the leader whose {@code record} is given. */
     LeaseRow acquire(Connection connection, Bid bid, Optional<LeaderRecord> record) throws SQLException {
+        var term = record.map(LeaderRecord::term).orElse(Term.NONE);
         return prepareRowAndCapExpiry()
                 .then(ACQUIRE.with("group_name", group)
                         .with("bid", bid.toString())
                         .with("instance", bid.instance())
                         .with("all_bids", Bid.allOf(bid.instance()).toString())
                         .with("ttl_ms", ttl)
-                        .with(
-                                "term",
-                                record.map(LeaderRecord::term).orElse(Term.NONE).number())
+                        .with("term", term.number())
                         .with("hostname", record.map(LeaderRecord::hostname).orElse(""))
                         .with("elected_at", record.map(LeaderRecord::since).orElse(Instant.EPOCH)))
                 .queryOne(connection, LeaseRow::of);
@@ -101,18 +100,18 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
         return READ_NOTIFICATIONS.with("group_name", group).queryOne(connection, mapper);
     }
 
+    /** Creates the group's row if it is missing, and makes the commit asynchronous. */
     private SqlStatement prepareRow() {
         return PREPARE_ROW.with("group_name", group);
     }
 
+    /** Also shortens a lease that would outlast its own TTL. */
     private SqlStatement prepareRowAndCapExpiry() {
         return prepareRow().then(CAP_EXPIRY.with("group_name", group).with("ttl_ms", ttl));
     }
 
     /**
-     * The notifications that are stored with a group's lease.
-     *
-     * @param count the total number of notifications that have been published
+     * @param count the total number of notifications that have been published for the group
      * @param messages the most recent notifications, oldest first
      */
     record RecentNotifications(long count, List<String> messages) {

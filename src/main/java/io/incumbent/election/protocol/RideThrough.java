@@ -23,7 +23,9 @@ public record RideThrough(Optional<KnownInstances> known, Deadline grantedTrust,
      * The leader needs a new grant of the lease before it can ask for consent.
      *
      * @param firstNumber see {@link ConsentRequest#firstNumber}
-     * @param usedTrust the end of the lease validity that is already used up. The next request needs a later one.
+     * @param usedTrust consent extends the term only as far as the lease is valid, so the next request is sent only
+     *     once the lease is valid beyond this time
+     * @param renewAt when to renew the lease for that request
      */
     public record AwaitingLease(long firstNumber, Deadline usedTrust, Deadline renewAt) implements Phase {}
 

@@ -18,11 +18,7 @@ public final class WorkTracker implements WorkMonitor {
 
     private static final Log LOG = Log.of(WorkTracker.class);
 
-    /**
-     * The start of work that is not ready yet.
-     *
-     * @param timeout how long the start may take, or empty if the work has no health check to pass
-     */
+    /** The progress of work that is not ready yet. It has no timeout if there is no health check to pass. */
     public record WorkStart(Duration elapsed, Optional<Duration> timeout) {
         public boolean isLate() {
             return timeout.filter(limit -> elapsed.compareTo(limit) > 0).isPresent();
@@ -47,7 +43,6 @@ public final class WorkTracker implements WorkMonitor {
         this.machine = WorkMachine.initial(ticker.nanos());
     }
 
-    /** Returns the state after the latest event. */
     public WorkMachine current() {
         return machine;
     }

@@ -47,11 +47,7 @@ public record BearerTokens(List<byte[]> hashes) {
         return hashes.size();
     }
 
-    /**
-     * Returns whether a request presents one of the tokens. The comparison takes constant time.
-     *
-     * @param authorization all values of the Authorization header
-     */
+    /** Checks, in constant time, whether the values of the Authorization header present one of the tokens. */
     public boolean accepts(List<String> authorization) {
         if (authorization.size() != 1 || !authorization.getFirst().regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             return false;

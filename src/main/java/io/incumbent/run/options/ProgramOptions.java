@@ -32,7 +32,6 @@ public record ProgramOptions(
 
     public static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Returns the default options for a command. */
     public static ProgramOptions of(List<String> command) {
         return new ProgramOptions(
                 command,

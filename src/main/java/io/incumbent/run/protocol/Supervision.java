@@ -21,6 +21,9 @@ import java.util.List;
  * The supervisor's state machine: a function from a state, an event, and the current time to a new state and a list of
  * commands. It uses no I/O, threads, clocks, or logging.
  *
+ * <p>The <em>deadline</em> is the end of the leadership validity period. Incumbent keeps extending it, and the program
+ * is killed if it passes. Each event is first applied to the {@link Program}, which tracks the program's processes.
+ *
  * @param stopTimeout how long the program has to exit after SIGTERM
  * @param once whether the program is a job, which cannot daemonize
  */
@@ -47,7 +50,7 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
     /** The maximum time that a daemon is expected to need between forking and creating its own session. */
     static final Duration DAEMONIZE_GRACE = Duration.ofSeconds(1);
 
-    /** How long the processes that outlive a job's first process have to finish. */
+    /** How long the processes that outlive a job's main process have to finish. */
     static final Duration LEFTOVER_GRACE = Duration.ofSeconds(5);
 
     /** How long to wait for a new deadline if the first one had already passed when it was read. */
@@ -59,7 +62,7 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
     /** A step can have two timeouts: {@link #LEFTOVER_GRACE} causes SIGTERM, and a zero stop timeout then SIGKILL. */
     private static final int MAX_TIMEOUTS_PER_STEP = 2;
 
-    /** Returns the delay in nanoseconds before the next SIGKILL. It equals the time waited so far, so it doubles. */
+    /** Returns the nanoseconds until the next SIGKILL. Each delay doubles the total wait, up to a maximum delay. */
     public static long killRetryDelay(long waitedNanos) {
         return Math.clamp(waitedNanos, MIN_KILL_RETRY_DELAY.toNanos(), MAX_KILL_RETRY_DELAY.toNanos());
     }
@@ -84,7 +87,7 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
         return hadLeftovers ? reportLeftovers(step) : step;
     }
 
-    /** Leftovers are processes that outlive a job's first process. If the step stops them, they are logged first. */
+    /** Leftovers are processes that outlive a job's main process. If the step stops them, they are logged first. */
     private static Step reportLeftovers(Step step) {
         return switch (step.state()) {
             case Terminating next ->
@@ -129,11 +132,11 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
             case Message.Terminate _, Event.PipeClosed _ -> terminate(next, now);
             case Message.Kill _ -> kill(program, now);
             case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid);
-            // The main process has just exited: Program.after() returns Finished for that, and Running never keeps it.
+            // A Running state is never stored with a Finished program, so this event is the exit of the main process.
             case Event.ChildExited(var pid, var exitCode)
             when program instanceof Finished -> onMainExited(next, pid, exitCode, now);
-            // A background process has failed, so keep its exit code. Program.after() cannot do this, because it is
-            // also called while the supervisor stops the processes, when a nonzero exit code is not a failure.
+            // A process of a daemonizing program has failed, so keep its exit code. This applies only while Running:
+            // once the supervisor is stopping the processes, a nonzero exit code is not a failure.
             case Event.ChildExited(var _, var exitCode)
             when program instanceof Detaching(var session, var checkAt, var _) && exitCode != 0 ->
                 Step.to(new Running(new Detaching(session, checkAt, exitCode), state.deadline()));

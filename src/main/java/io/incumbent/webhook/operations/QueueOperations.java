@@ -57,7 +57,7 @@ public interface QueueOperations {
     @RegisterForReflection
     record PauseState(List<DeliveryPause> pauses, List<String> olderInstances) {}
 
-    /** @param changedBefore a filter for later batches and the deletion, to skip signals whose status changes later */
+    /** Pass {@code changedBefore} to later counts and to the deletion, to skip signals whose status changes later. */
     record Count(int count, Optional<BatchCursor> next, Instant changedBefore) {}
 
     enum DeleteResult {

@@ -18,8 +18,11 @@ import org.postgresql.PGConnection;
  * because restoring them between uses would cost a round trip each time.
  *
  * <p>Behind a connection pooler, clients share sessions. There, {@link TransactionTimeouts} replaces the session
- * settings, and named prepared statements stay off. The SQL detects a pooler in the same way as {@link PoolerCheck}.
- * The settings are not sent in the startup packet, because PgBouncer would reject them.
+ * settings, and named prepared statements stay off. The settings are not sent in the startup packet, because PgBouncer
+ * would reject them.
+ *
+ * <p>As in {@link PoolerCheck}, a connection is <em>direct</em>, without a pooler, if the process ID that the driver
+ * received at login is the backend's. {@code FOR KEY SHARE} locks nothing here, but makes a pooler use the primary.
  */
 @Singleton
 public class PoolSession implements AgroalPoolInterceptor {
@@ -31,9 +34,8 @@ public class PoolSession implements AgroalPoolInterceptor {
     private static final Duration MIN_HOST_SILENCE = Duration.ofSeconds(5);
 
     /**
-     * Behind a pooler, the process ID that the driver received at login is not the backend's, so this sets nothing and
-     * returns no row. The keepalives let the server itself end the transactions of a lost host, even if no other
-     * instance can. Only Linux has {@code tcp_user_timeout}.
+     * Sets nothing and returns no row unless the connection is direct. The keepalives let the server itself end the
+     * transactions of a lost host, even if no other instance can. Only Linux has {@code tcp_user_timeout}.
      */
     private static final SqlStatement APPLY_SETTINGS = SqlStatement.of("""
             SELECT set_config('statement_timeout', :statement_timeout_ms::text, false),
@@ -119,7 +121,7 @@ public class PoolSession implements AgroalPoolInterceptor {
             if (!SqlStates.state(e).equals(SqlStates.INSUFFICIENT_PRIVILEGE)) {
                 throw e;
             }
-            // An administrator has revoked access to the activity statistics.
+            // An administrator has revoked access to the statistics that INSPECT reads, so run only APPLY_SETTINGS.
             boolean direct = settings.queryFirst(connection, _ -> true).isPresent();
             return new Session(direct, /* mayBeStalled= */ false);
         }

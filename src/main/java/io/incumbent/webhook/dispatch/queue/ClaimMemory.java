@@ -81,7 +81,7 @@ class ClaimMemory {
         return reserve(Math.min(totalBytes / CONCURRENT_CLAIMS, reservableBytes()));
     }
 
-    /** Reserves memory for one body. Returns empty if it does not fit in the budget and the overflow slot is in use. */
+    /** Reserves memory for one body. Returns empty if neither the budget nor the overflow slot can take it now. */
     synchronized Optional<Reservation> reserveBody(int bytes) {
         if (bytes <= reservableBytes()) {
             return Optional.of(reserve(bytes));
@@ -106,15 +106,15 @@ class ClaimMemory {
     /** Ends a reservation. The bodies that were claimed with it keep their memory until they are released. */
     void commit(Reservation reservation, List<ClaimedSignal> claimed) {
         synchronized (this) {
-            if (reservation.overflow()) {
-                overflowSignal = claimed.stream().findFirst();
-                overflowInUse = overflowSignal.isPresent();
-            } else {
-                freeBytes += reservation.bytes()
-                        - claimed.stream().mapToInt(ClaimMemory::sizeOf).sum();
+            if (!reservation.overflow()) {
+                int usedBytes = claimed.stream().mapToInt(ClaimMemory::sizeOf).sum();
+                freeBytes += reservation.bytes() - usedBytes;
+                return;
             }
+            overflowSignal = claimed.stream().findFirst();
+            overflowInUse = overflowSignal.isPresent();
         }
-        if (reservation.overflow() && claimed.isEmpty()) {
+        if (claimed.isEmpty()) {
             shared.release(reservation.bytes()).forEach(ClaimMemory::announceRelease);
         }
     }
@@ -168,6 +168,7 @@ class ClaimMemory {
             this.limit = limit;
         }
 
+        /** Checks only the bytes already in use, so that a body larger than the limit can still be admitted. */
         synchronized boolean tryReserve(int bytes, ClaimMemory requester) {
             if (usedBytes > limit) {
                 waiting.add(requester);

@@ -55,14 +55,9 @@ public record SignatureFormat(
         }
     }
 
-    /**
-     * The location of the signature's timestamp.
-     *
-     * @param prefix the prefix of the timestamp if it is one of several parts of the value, as in {@code t=1,v1=a}
-     */
+    /** The prefix identifies the timestamp if it is one of several parts of a value, as in {@code t=1,v1=a}. */
     public record Timestamp(List<Location> locations, Optional<String> prefix) {}
 
-    /** Returns the format that the Standard Webhooks specification defines. */
     static SignatureFormat standardWebhooks() {
         return new SignatureFormat(
                 "Standard Webhooks 1.0.0",

@@ -152,15 +152,15 @@ public final class SignatureVerifier {
         if (signsForm && request.form().fields().isEmpty()) {
             return false; // Without form fields, the signature would not cover the body at all.
         }
+        // The provider may have signed the webhook URL with or without its port.
         return isSigned(envelope, request, body, /* withPort= */ false)
                 || (allowsAnyPort && isSigned(envelope, request, body, /* withPort= */ true));
     }
 
     private boolean isSigned(Envelope envelope, RequestValues request, byte[] body, boolean withPort) {
-        var content = new ArrayList<byte[]>();
-        for (var part : format.content().parts()) {
-            content.add(resolve(part, envelope, request, body, withPort));
-        }
+        var content = format.content().parts().stream()
+                .map(part -> resolve(part, envelope, request, body, withPort))
+                .toList();
         return keys.stream().anyMatch(key -> key.verifies(content, envelope.signatures()));
     }
 

@@ -65,11 +65,7 @@ public class RecoveryDelay {
         return end.remaining(ticker.nanos());
     }
 
-    /**
-     * Extends the delay if the outage ended recently.
-     *
-     * @param sinceRecovery the time since the outage ended. Zero if it is ongoing, negative if a clock was set back.
-     */
+    /** The time since recovery is zero during an outage, and negative if a clock was set back. */
     private synchronized void recordOutage(Duration sinceRecovery) {
         if (!sinceRecovery.isNegative() && sinceRecovery.compareTo(DELAY) < 0) {
             end = end.later(Deadline.after(DELAY.minus(sinceRecovery), ticker.nanos()));

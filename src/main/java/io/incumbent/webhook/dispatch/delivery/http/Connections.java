@@ -86,11 +86,7 @@ final class Connections {
                 .build();
     }
 
-    /**
-     * A request that has a connection but has not been sent yet. The caller must close it when the request ends.
-     *
-     * @param reused whether the connection has been used for an earlier request
-     */
+    /** An unsent request, on a new or a reused connection. The caller must close it when the request ends. */
     record PendingRequest(Connections pool, HttpClientRequest request, boolean reused) {
 
         void close() {
