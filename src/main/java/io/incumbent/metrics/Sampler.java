@@ -100,8 +100,7 @@ public final class Sampler {
             sample.queue().ifPresent(meters::update);
             workMeter.update(sample.work());
         } catch (SQLException | PoolExhaustedException e) {
-            // Log at DEBUG level only. The election already reports database outages, and the previous sample expires
-            // automatically.
+            // DEBUG is enough, because the election reports database outages and the previous sample expires.
             LOG.debug("failed to sample the metrics", e);
         }
     }

@@ -42,18 +42,19 @@ final class SocketBuffers {
     private long freeReserveBytes;
 
     SocketBuffers(Limits limits) {
-        long requestable = limits.containerBytes().orElse(0) / 2; // Linux doubles every size that is requested.
+        long limitBytes = limits.containerBytes().orElse(0);
+        long requestable = limitBytes / 2; // Linux doubles every size that is requested.
         long equalShare = requestable / 8 / BUFFERS_PER_REQUEST / limits.requests();
         long poolBytes = requestable / 16 / 2;
         this.limited = limits.containerBytes().isPresent();
         this.baseBytes = Math.clamp(equalShare, MIN_BYTES, BufferPool.MAX_BYTES);
         this.receivePool = new BufferPool(Direction.RECEIVE, baseBytes, poolBytes, /* divisor= */ 64);
         this.sendPool = new BufferPool(Direction.SEND, baseBytes, poolBytes, /* divisor= */ 16);
-        this.reserveBytes = limits.containerBytes().orElse(0) / 12;
+        this.reserveBytes = limitBytes / 12;
         this.freeReserveBytes = reserveBytes;
     }
 
-    /** The handshake determines the largest receive window, and it happens before a connection is accepted. */
+    /** Sizes the listener, because the TCP handshake fixes the largest receive window before a socket is accepted. */
     void configureListener(Channel listener) {
         if (limited && listener.isOpen()) {
             int share = Math.min(receivePool.nextShare(), receiveLimit(/* reservedBytes= */ 0));
@@ -75,7 +76,10 @@ final class SocketBuffers {
         sendPool.reclaim(now);
     }
 
-    /** Returns the largest receive loan for a socket. A socket that can reserve a full packet has no limit. */
+    /**
+     * Returns the largest receive loan for a socket that already holds this much of the reserve. The reserve must cover
+     * a loan only up to one packet, so there is no limit once the socket can reserve that much.
+     */
     private int receiveLimit(int reservedBytes) {
         long available = reservedBytes + freeReserveBytes / RESERVE_DIVISOR;
         return available >= MAX_PACKET_BYTES ? Integer.MAX_VALUE : (int) available;
@@ -107,12 +111,12 @@ final class SocketBuffers {
             }
         }
 
-        /** For the next hop. Most WebSockets are idle, so they get a loan only while most of the reserve is free. */
+        /** Most WebSockets are idle, so the socket to the next hop gets a loan only if most of the reserve is free. */
         void expectWebSocket(long now) {
             if (freeReserveBytes > reserveBytes / 4 * 3) {
                 expectInput(now);
             } else if (receive != null) {
-                var _ = receive.renew(/* limit= */ 0, now); // This only sizes the buffer.
+                var _ = receive.renew(/* limit= */ 0, now); // Sizes the buffer without increasing the loan.
             }
         }
 

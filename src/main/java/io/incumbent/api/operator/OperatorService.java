@@ -54,9 +54,7 @@ public interface OperatorService {
      */
     Outcome handOver(Command command, Optional<Long> term, Duration cooldown) throws SQLException, InterruptedException;
 
-    /** Pauses or resumes automatic failover, depending on the command's action. */
     Outcome pauseOrResume(Command command) throws SQLException, InterruptedException;
 
-    /** Cordons or uncordons an instance, depending on the command's action. */
     Outcome cordonOrUncordon(Command command) throws SQLException;
 }

@@ -26,10 +26,7 @@ import java.util.function.Predicate;
 @Singleton
 final class PostgresOperatorService implements OperatorService {
 
-    /**
-     * How long to wait for a handover. It allows time for a program under {@code incumbent run} to exit, which may take
-     * ten seconds by default.
-     */
+    /** Allows time for a program under {@code incumbent run} to exit, which may take ten seconds by default. */
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration LOCAL_STATE_TIMEOUT = Duration.ofSeconds(1);
@@ -119,7 +116,10 @@ final class PostgresOperatorService implements OperatorService {
         return awaitHandover(command, leader, id, deadline);
     }
 
-    /** Lists the candidates. If none can take over, waits for any that have yet to notice they are eligible again. */
+    /**
+     * Lists the possible successors. An instance takes a moment to notice that its cordon, cooldown or backoff has
+     * ended. If no other instance can take over, this waits for one that is still catching up in this way.
+     */
     private List<Candidate> awaitCandidates(Optional<String> instance, Deadline deadline)
             throws SQLException, InterruptedException {
         while (true) {

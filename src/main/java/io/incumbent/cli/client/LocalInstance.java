@@ -47,8 +47,6 @@ public final class LocalInstance {
     private LocalInstance() {}
 
     /**
-     * Returns the base URL of the management interface.
-     *
      * @throws IllegalArgumentException if a setting is invalid
      * @throws UnknownHostException if the hostname cannot be resolved
      */
@@ -112,7 +110,10 @@ public final class LocalInstance {
         configFiles().requireNotIgnored(List.of(GROUP_KEY, DataSourceUrl.MAIN_KEY, "incumbent.schema.name"));
     }
 
-    /** Fails if working directory files, which an instance reads but {@code run} ignores, select another election. */
+    /**
+     * An instance reads the configuration files in its working directory, but {@code incumbent run} ignores them. Fails
+     * if such a file selects another group or database, because it is then unclear which election a command is for.
+     */
     public static void requireIndependenceOfWorkingDirectory(String group) {
         var other = setting(GROUP_KEY).filter(name -> !name.equals(group));
         if (other.isPresent()) {

@@ -32,20 +32,20 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
     record Result(long total, Optional<String> changedBefore) {}
 
     /**
-     * Sends the request until the response has no next cursor. The body doubles as the record of the progress: it has a
-     * cursor once a batch has succeeded, and keeps the {@code changedBefore} that the instance has reported.
+     * Sends the request until the response has no next cursor. Each request after the first also carries the cursor and
+     * the {@code changedBefore} from the previous response, so a body with a cursor means that a batch has succeeded.
      */
     Result run(ObjectNode request) {
         var body = request.deepCopy();
         var key = UUID.randomUUID().toString();
         long total = 0;
-        long doneByEarlierCommands = 0;
+        long earlierTotal = 0; // The share of the instance's total that earlier commands have processed.
         try {
             while (true) {
                 var batch = send(body, key);
-                long count = batch.path("count").asLong();
+                long inBatch = batch.path("count").asLong();
                 if (batch.hasNonNull("continuedFrom")) { // An earlier command was interrupted during this replay.
-                    doneByEarlierCommands = batch.path("total").asLong() - count;
+                    earlierTotal = batch.path("total").asLong() - inBatch;
                     invocation.warn("Continuing the unfinished replay of %s, with its original time range."
                             .formatted(
                                     LogText.oneLine(batch.path("continuedFrom").asText())));
@@ -54,8 +54,8 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                     body.set("changedBefore", batch.path("changedBefore"));
                 }
                 long previous = total;
-                // Prefer the instance's running total, less the share of earlier commands. Otherwise, add the batches.
-                total = batch.has("total") ? batch.path("total").asLong() - doneByEarlierCommands : total + count;
+                // The instance's total also covers a batch whose response was lost, but not every response has one.
+                total = batch.has("total") ? batch.path("total").asLong() - earlierTotal : total + inBatch;
                 if (!batch.hasNonNull("next")) {
                     return new Result(
                             total,
@@ -107,7 +107,8 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                 }
                 return batch;
             } catch (CommandFailure e) {
-                // Remember a lost response, because a later rejection does not show that its request had no effect.
+                // IN_PROGRESS means that the response was lost. That failure takes precedence over later ones, because
+                // the request may have taken effect even if its retry is rejected.
                 if (e.exitCode() == ExitCode.IN_PROGRESS) {
                     lostResponse = Optional.of(e);
                 }

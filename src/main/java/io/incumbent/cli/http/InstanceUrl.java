@@ -56,7 +56,6 @@ public final class InstanceUrl {
         }
     }
 
-    /** Appends an API path to the path of the base URL. */
     public static URI append(URI base, String path) {
         return URI.create(base.toString().replaceFirst("/+$", "") + path);
     }

@@ -62,7 +62,6 @@ public enum Command {
             Groups that need attention come first. This command needs only the PostgreSQL settings.""", """
             incumbent groups
             incumbent groups --check -o json"""),
-
     OBSERVE(
             Group.MONITOR,
             "Serve a web page and metrics for every group and job.",
@@ -72,7 +71,6 @@ public enum Command {
 
             An instance uses the same two ports. On a host that runs one, change both, as in the example.""",
             "QUARKUS_MANAGEMENT_PORT=9010 incumbent observe --port 8090"),
-
     STEP_DOWN(
             Group.MANAGE,
             "Hand over leadership to any standby (switchover).",

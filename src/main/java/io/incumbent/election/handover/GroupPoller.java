@@ -33,10 +33,10 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     /** Limits the polling rate, because a process that resumes after a pause may receive many notifications at once. */
     private static final Duration MIN_POLL_INTERVAL = HandoverMachine.RESEND_INTERVAL;
 
-    /** The first poll of {@link #rankRefresh} waits until the former leader has had time to save its failure. */
+    /** The time allowed for a former leader to save the failure of its work. See {@link #rankRefresh}. */
     private static final Duration FIRST_RANK_DELAY = Duration.ofMillis(150);
 
-    /** The second poll gives the former leader time to become a standby again if its application restarts. */
+    /** The time allowed for a former leader to become a standby again if its application restarts. */
     private static final Duration SECOND_RANK_DELAY = Duration.ofMillis(1_500);
 
     private final InstanceIdentity identity;
@@ -49,8 +49,8 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     private final List<PollListener> listeners;
 
     private volatile Peers peers = Peers.NONE;
-    private volatile Deadline dueAt;
-    private volatile Deadline earliestNextPoll;
+    private volatile Deadline nextPoll; // The regular poll, or one that was requested.
+    private volatile Deadline notBefore; // Enforces MIN_POLL_INTERVAL.
 
     /** The times of additional polls, in ascending order. Only the election thread uses them. */
     private final List<Deadline> extraPolls = new ArrayList<>();
@@ -77,8 +77,8 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         this.handover = handover;
         this.commands = commands;
         this.listeners = listeners;
-        this.dueAt = new Deadline(ticker.nanos());
-        this.earliestNextPoll = dueAt;
+        this.nextPoll = new Deadline(ticker.nanos());
+        this.notBefore = nextPoll;
     }
 
     /** Makes all instances, including this one, poll immediately. */
@@ -133,7 +133,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     }
 
     private void requestPoll() {
-        dueAt = new Deadline(ticker.nanos()).later(earliestNextPoll);
+        nextPoll = new Deadline(ticker.nanos()).later(notBefore);
         inbox.accept(new Event.Tick());
     }
 
@@ -141,17 +141,17 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     @Override
     public Deadline dueAt() {
         var scheduled = extraPolls.isEmpty()
-                ? dueAt
-                : extraPolls.getFirst().later(earliestNextPoll).earlier(dueAt);
+                ? nextPoll
+                : extraPolls.getFirst().later(notBefore).earlier(nextPoll);
         return handover.pollFrom()
-                .map(from -> from.later(earliestNextPoll).earlier(scheduled))
+                .map(from -> from.later(notBefore).earlier(scheduled))
                 .orElse(scheduled);
     }
 
     @Override
     public void run(Role role, long now) {
-        dueAt = Deadline.after(timing.renewInterval(), now);
-        earliestNextPoll = Deadline.after(MIN_POLL_INTERVAL, now);
+        nextPoll = Deadline.after(timing.renewInterval(), now);
+        notBefore = Deadline.after(MIN_POLL_INTERVAL, now);
         extraPolls.removeIf(at -> at.hasPassed(now));
         long number = ++lastSentPoll;
         var rejected = commands.rejected();

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 public final class Releases implements TransitionListener {
 
     /**
-     * The delay after a retry or any failed release. It is as long as the shortest backoff of a candidate, so the
-     * retries add no load while that candidate's own releases keep failing.
+     * The delay before each retry. Every failed release restarts it, and it is as long as the shortest backoff of a
+     * candidate. The retries therefore add no load while that candidate's own releases keep failing.
      */
     private static final Duration RETRY_DELAY = Duration.ofMillis(600);
 
@@ -98,7 +98,10 @@ public final class Releases implements TransitionListener {
         }
     }
 
-    /** Returns only the oldest release. An election needs both stores, so it is blocked while that one fails. */
+    /**
+     * Returns the oldest release if a retry is due. The others can wait, because an election needs both stores and so
+     * cannot succeed while the store of the oldest release is failing.
+     */
     private synchronized Optional<Release> takeDue(long now) {
         if (!Deadline.isDue(retryAt, now)) {
             return Optional.empty();

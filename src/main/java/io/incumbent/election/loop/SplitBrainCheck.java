@@ -69,7 +69,10 @@ public final class SplitBrainCheck implements PeriodicTask {
                 response -> response.ifPresent(redis -> readBack(ownRecord, redis, now)));
     }
 
-    /** An expired term counts as held if it has this leader's bid or, on a standby, the lease holder's bid. */
+    /**
+     * Reads the term holder and compares it. A leader that is riding through an outage can still renew an expired term,
+     * so such a term counts as held if it has the expected bid: the leader's own or, on a standby, the lease holder's.
+     */
     private void readBack(Optional<LeaderRecord> ownRecord, Optional<LeaseHolder> redis, long now) {
         stores.submit(CallKind.READ_BACK, stores.terms()::readBack, response -> {
             var expected = ownRecord.map(LeaderRecord::bid).or(() -> redis.map(LeaseHolder::bid));
@@ -105,10 +108,7 @@ public final class SplitBrainCheck implements PeriodicTask {
         }
     }
 
-    /**
-     * Returns whether both records exist and have the same bid and term. The start time is ignored, because it can
-     * differ if a claim was retried after a lost response.
-     */
+    /** Ignores the start time, because it can differ if a claim was retried after a lost response. */
     private static boolean isSameTerm(Optional<LeaderRecord> first, Optional<LeaderRecord> second) {
         return first.isPresent()
                 && second.isPresent()

@@ -91,7 +91,7 @@ record LeadershipTable(
     private SqlStatement withContinuity(SqlStatement statement, Continuity continuity) {
         return statement
                 .with("reads_timeline", readsTimeline())
-                .with("confirmed_timeline", continuity.timeline())
+                .with("confirmed_timeline", continuity.confirmedTimeline())
                 .with("witness", continuity.witness().orElse(""));
     }
 

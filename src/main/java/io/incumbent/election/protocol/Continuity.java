@@ -12,10 +12,10 @@ import java.util.Optional;
  * leader since the row was written, and <em>vouches</em> that no term was lost.
  *
  * @param witness the {@link LeaseResponse.Granted#witness} of the latest grant, which PostgreSQL stores with the term
- * @param timeline the PostgreSQL timeline on which this bid has ruled out an active leader of a lost term, or zero
+ * @param confirmedTimeline the timeline on which this bid has ruled out an active leader of a lost term, or zero
  * @param unconfirmed the latest promotion for which this bid has not ruled that out yet
  */
-public record Continuity(Optional<String> witness, long timeline, Optional<Promotion> unconfirmed) {
+public record Continuity(Optional<String> witness, long confirmedTimeline, Optional<Promotion> unconfirmed) {
 
     public static final Continuity NONE = new Continuity(Optional.empty(), 0, Optional.empty());
 
@@ -28,17 +28,17 @@ public record Continuity(Optional<String> witness, long timeline, Optional<Promo
     public record Promotion(long timeline, Optional<String> storedWitness, Deadline seenAt) {}
 
     Continuity withWitness(Optional<String> latest) {
-        return new Continuity(latest, timeline, unconfirmed);
+        return new Continuity(latest, confirmedTimeline, unconfirmed);
     }
 
     boolean knowsOf(TermResponse.Inherited response) {
-        return timeline == response.timeline()
+        return confirmedTimeline == response.timeline()
                 || (unconfirmed.isPresent() && unconfirmed.get().timeline() == response.timeline());
     }
 
     Continuity withPromotion(TermResponse.Inherited response, long now) {
         var promotion = new Promotion(response.timeline(), response.witness(), new Deadline(now));
-        return knowsOf(response) ? this : new Continuity(witness, timeline, Optional.of(promotion));
+        return knowsOf(response) ? this : new Continuity(witness, confirmedTimeline, Optional.of(promotion));
     }
 
     /** Returns whether a request was sent after the unconfirmed promotion was seen. Only then is its grant evidence. */

@@ -59,18 +59,18 @@ final class Outages {
         if (!isOngoing) {
             return new HistoryEntry(entry, entry.idle() ? null : of(entry));
         }
-        var current = snapshot.orElseThrow();
-        if (entry.idle() && !JobActivity.needsLeader(term.orElseThrow(), current, local)) {
+        var group = snapshot.orElseThrow();
+        if (entry.idle() && !JobActivity.needsLeader(term.orElseThrow(), group, local)) {
             return new HistoryEntry(entry, null);
         }
         var cause = Blocker.current(term, local).map(Blocker::code).orElse(entry.cause());
-        return new HistoryEntry(entry.asOutage(cause), ongoing(term.orElseThrow(), current, local));
+        return new HistoryEntry(entry.asOutage(cause), ongoing(term.orElseThrow(), group, local));
     }
 
     /** Returns the outage that a gap in the history represents. */
     static Outage of(Entry gap) {
         var releaseReason = Optional.ofNullable(gap.releaseReason());
-        // The cause is either a condition that blocked the election, or the reason why the term ended.
+        // The stored cause is either a condition that blocked the election (a blocker), or why the term ended.
         var cause = Objects.requireNonNullElse(gap.cause(), EXPIRED);
         var blocker = Blocker.fromCode(cause);
         var gapLength = Duration.ofNanos(Math.round(gap.seconds() * 1e9));
@@ -79,6 +79,7 @@ final class Outages {
         var end = Objects.requireNonNullElseGet(gap.to(), () -> gap.from().plus(gapLength));
         boolean ongoing = gap.to() == null;
 
+        // A blocker does not say why the term ended, so a term without a release reason is then taken to have expired.
         var lossReason = releaseReason.orElse(blocker.isPresent() ? EXPIRED : cause);
         var description = describe(gap.instance(), lossReason, blocker, /* holderIsRunning= */ false, ongoing);
         if (!ongoing && cause.equals(EXPIRED) && gapLength.compareTo(Timing.TAKEOVER_ALLOWANCE) > 0) {

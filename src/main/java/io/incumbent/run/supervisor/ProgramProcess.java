@@ -182,21 +182,22 @@ public final class ProgramProcess {
         supervisor.destroyForcibly();
         // Add up the delays instead of reading a clock, so that time spent suspended does not count.
         long waited = 0;
-        // Repeat while the supervisor or any orphan is left. The delay comes from waitFor while the supervisor is
-        // alive. Afterward, waitFor returns immediately, so the loop sleeps instead.
-        while (!supervisor.waitFor(Duration.ofNanos(Supervision.killRetryDelay(waited))) || killOrphans()) {
+        while (true) {
+            long delay = Supervision.killRetryDelay(waited);
+            boolean exited = supervisor.waitFor(Duration.ofNanos(delay));
+            if (exited && !killOrphans()) {
+                return pipes.jobExitCode().orElse(supervisor.exitValue());
+            }
             if (waited >= timeout.toNanos()) {
                 var reason = ProcessTree.describeSurvivors(orphans().stream().flatMap(ProgramProcess::withDescendants));
                 exitProcess.accept(reason);
                 throw new IllegalStateException(reason);
             }
-            long delay = Supervision.killRetryDelay(waited);
-            if (!supervisor.isAlive()) {
+            if (!supervisor.isAlive()) { // Once the supervisor has exited, waitFor no longer provides the delay.
                 Thread.sleep(Duration.ofNanos(delay));
             }
             waited += delay;
         }
-        return pipes.jobExitCode().orElse(supervisor.exitValue());
     }
 
     /** Kills and reaps the processes that the supervisor has left behind, and returns whether there were any. */

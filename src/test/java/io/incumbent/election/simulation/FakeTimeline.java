@@ -81,7 +81,7 @@ final class FakeTimeline {
 
     boolean isUnconfirmed(Lineage row, Optional<Continuity> request) {
         return isInherited(row)
-                && request.filter(it -> it.timeline() != visible()).isPresent();
+                && request.filter(it -> it.confirmedTimeline() != visible()).isPresent();
     }
 
     /** Starts or lengthens the wait of an inherited row. */

@@ -160,7 +160,10 @@ public final class ConfigFiles {
         return file.map(ConfigOption::load).stream().toList();
     }
 
-    /** Another tool may pass on the file's settings, so the problem is fatal only if one is not set anywhere else. */
+    /**
+     * Reports settings in a file that Incumbent does not read. Another tool may read that file and pass its settings
+     * on, so the problem is fatal only if one of them is not set anywhere else.
+     */
     private Optional<Problem> checkUnreadFile(Path file, Predicate<String> isRelevant) {
         var settings = UnreadFiles.settings(file)
                 .filter(setting -> isRelevant.test(setting.name()))
@@ -226,6 +229,7 @@ public final class ConfigFiles {
         for (var file : loaded.values()) {
             var syntax = file.dotEnv() ? DOT_ENV_EXPRESSION : EXPRESSION; // Only a .env file can omit the braces.
             for (var entry : file.entries()) {
+                // Other tools also read .env, so the expressions in their variables are skipped.
                 if (!file.dotEnv() || SettingNames.hasKnownPrefix(entry.key())) {
                     entry.lines().forEach(line -> syntax.matcher(line).results().forEach(references::add));
                 }

@@ -40,7 +40,7 @@ public final class LoginDriver extends Driver {
      */
     private static final int SEND_BUFFER_BYTES = 16_384;
 
-    /** The URL parameter that saves {@code prepareThreshold} until a connection is known not to use a pooler. */
+    /** Carries the configured {@code prepareThreshold} in the URL. {@code PoolerCheck} applies it if it is safe. */
     public static final String DIRECT_THRESHOLD = "directPrepareThreshold";
 
     private static final Log LOG = Log.of(LoginDriver.class);

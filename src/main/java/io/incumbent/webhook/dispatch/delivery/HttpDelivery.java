@@ -45,8 +45,6 @@ public final class HttpDelivery implements DeliveryHandler {
     private final List<Runnable> capacityListeners = new CopyOnWriteArrayList<>();
 
     /**
-     * Creates the handler for one target.
-     *
      * @param group the election group of this instance
      * @param termCheck checks whether a term is known to be current. It must not block or fail.
      * @throws ConfigurationException if the target's URL or its proxy is invalid
@@ -90,14 +88,13 @@ public final class HttpDelivery implements DeliveryHandler {
     public CompletionStage<Outcome> deliver(ClaimedSignal signal, SendPermission permission) {
         var startNanos = ticker.nanos();
         return switch (admission.admit(signal)) {
-            case Admission.Admitted delivery -> {
-                // Within thenCompose, an exception fails the future, so the slot is always released.
-                yield CompletableFuture.completedFuture(delivery)
+            // Within thenCompose, an exception fails the future, so the admitted delivery always frees its slot.
+            case Admission.Admitted delivery ->
+                CompletableFuture.completedFuture(delivery)
                         .thenCompose(admitted -> attempt(admitted, permission, startNanos))
                         .exceptionally(error -> failAfterInternalError(delivery, error))
-                        .thenApply(result -> recordOutcome(signal, result, startNanos))
+                        .thenApply(outcome -> recordOutcome(signal, outcome, startNanos))
                         .whenComplete((_, _) -> capacityListeners.forEach(Runnable::run));
-            }
             case Admission.Rejected(var delay) -> {
                 var outcome = new Outcome.Requeued(delay);
                 meters.countOutcome(outcome);

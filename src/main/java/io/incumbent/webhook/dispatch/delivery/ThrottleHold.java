@@ -11,10 +11,7 @@ import java.time.Duration;
  */
 final class ThrottleHold {
 
-    /**
-     * The maximum duration of a hold. It prevents an incorrect Retry-After value from pausing all deliveries for a long
-     * time. A target that needs a longer pause will throttle again.
-     */
+    /** Limits the effect of an incorrect Retry-After. A target that needs a longer pause will throttle again. */
     static final Duration MAX_HOLD = Duration.ofHours(1);
 
     private final int threshold;
@@ -30,7 +27,7 @@ final class ThrottleHold {
     /**
      * Records a throttling response. During a hold, every such response replaces the remaining duration.
      *
-     * @param canHold whether this response may start a hold. It is counted either way.
+     * @param canHold false if a recent success rules out a new hold. The response is counted either way.
      * @return whether a new hold has started
      */
     boolean recordThrottled(Duration retryAfter, boolean canHold, long now) {

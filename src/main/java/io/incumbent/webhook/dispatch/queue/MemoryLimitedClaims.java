@@ -19,10 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/**
- * Claims as many signals as fit in the {@link ClaimMemory}. Signals that have expired are dead-lettered instead of
- * being returned.
- */
+/** Claims as many signals as fit in the {@link ClaimMemory}. Expired signals are dead-lettered, not returned. */
 @Singleton
 class MemoryLimitedClaims {
 
@@ -55,7 +52,7 @@ class MemoryLimitedClaims {
         memory.release(signals);
     }
 
-    /** Repeats the claim until it returns an unexpired signal or no more signals can be claimed. */
+    /** A claim can be empty although more signals are due, such as when all have expired. It is then repeated. */
     ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
         if (!acquireClaimPermit()) {
             return new ClaimResult.Busy(CompletableFuture.completedStage(null)); // The caller may retry immediately.

@@ -46,7 +46,6 @@ public record FormData(Map<String, List<String>> fields) {
         return new FormData(fields);
     }
 
-    /** Returns the first value of a field. */
     public Optional<byte[]> first(String name) {
         return Optional.ofNullable(fields.get(name))
                 .map(values -> values.getFirst().getBytes(ISO_8859_1));
