@@ -41,16 +41,17 @@ public final class Redaction {
         if (SettingNames.isSecret(key) || MAY_CONTAIN_SECRET.matcher(key).matches()) {
             return REDACTED;
         }
-        boolean expectsUrl = SecretRecorder.isUrl(key);
-        if (expectsUrl
-                && !UrlCredentials.isUrl(value)
-                && !EMPTY_OR_VARIABLE.matcher(value).matches()) {
-            return REDACTED; // A malformed URL could have a password anywhere.
+        if (SecretRecorder.isUrl(key)) {
+            boolean wellFormed = UrlCredentials.isUrl(value)
+                    || EMPTY_OR_VARIABLE.matcher(value).matches();
+            return wellFormed ? url(value) : REDACTED; // A malformed URL could have a password anywhere.
         }
-        if (!expectsUrl && !value.contains("://") && !value.startsWith("jdbc:")) {
-            return LogText.withoutCredentials(value);
-        }
-        var redacted = paths(LogText.withoutCredentials(UrlCredentials.redact(value)));
+        boolean containsUrl = value.contains("://") || value.startsWith("jdbc:");
+        return containsUrl ? url(value) : LogText.withoutCredentials(value);
+    }
+
+    private static String url(String url) {
+        var redacted = paths(LogText.withoutCredentials(UrlCredentials.redact(url)));
         int mark = redacted.indexOf('?');
         return mark < 0 ? redacted : redacted.substring(0, mark) + "?" + query(redacted.substring(mark + 1));
     }

@@ -81,7 +81,7 @@ final class JwtVerifier {
         this.groupsClaim = new GroupsClaim(config);
         var files = TlsFiles.caOnly(CA_SETTING, config.ca());
         if (location.regionMatches(true, 0, "http:", 0, 5)) {
-            // "incumbent check" hides what this class logs, so log the warning in the category of AccessConfig.
+            // Plain HTTP ignores the CA. Warn as AccessConfig, because "incumbent check" hides what this class logs.
             files.unusedWarning("incumbent.access.keys").ifPresent(Log.of(AccessConfig.class)::warn);
         }
         this.tls = new ReloadingTls(files);

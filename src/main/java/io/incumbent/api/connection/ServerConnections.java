@@ -55,7 +55,7 @@ public class ServerConnections {
         this.standbysStoreSignals = config.standbyPolicy() == StandbyPolicy.STORE;
     }
 
-    /** Tracks connections before any other route runs, and meters a request just before Quarkus authenticates it. */
+    /** Tracks connections before any other route runs, and counts a request's memory before authentication. */
     void install(@Observes Router router) {
         router.route().order(Integer.MIN_VALUE).handler(this::track);
         router.route().order(-SecurityHandlerPriorities.AUTHENTICATION - 1).handler(context -> {
@@ -116,12 +116,12 @@ public class ServerConnections {
      */
     private void scheduleLeadershipCheck() {
         if (!standbysStoreSignals && checkScheduled.compareAndSet(false, true)) {
-            vertx.setTimer(TICK_INTERVAL.toMillis(), _ -> closeIfLeadershipLost());
+            vertx.setTimer(TICK_INTERVAL.toMillis(), _ -> checkLeadership());
         }
     }
 
     /** Runs once per tick. While this instance is not the leader, a connection closes after a few idle ticks. */
-    private void closeIfLeadershipLost() {
+    private void checkLeadership() {
         checkScheduled.set(false);
         var leaderConnections = openConnections.values().stream()
                 .filter(connection -> connection.servedAsLeader)

@@ -128,7 +128,7 @@ public final class RunOptions {
         if (!invocation.has(EXIT_ON_FAILURE)) {
             return invocation.has(RESTART) ? RestartMode.IN_PLACE : RestartMode.NEVER;
         }
-        // With --once, adding --restart would not help: readDaemon rejects --exit-on-failure for a job anyway.
+        // A job may not use --exit-on-failure at all. readDaemon reports that, so do not suggest --restart for it.
         if (!invocation.has(RESTART) && !invocation.has(ONCE)) {
             throw invocation.usageError("--exit-on-failure changes what --restart does. Add --restart.");
         }

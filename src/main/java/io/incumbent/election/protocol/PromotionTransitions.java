@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransitions stepDownTransitions) {
 
-    /** Extends the step of {@link LeaderTransitions}, and so sees any trust that the same event has extended. */
+    /** Runs after {@link LeaderTransitions} has handled the event, so the leader's trust is already up to date. */
     Step after(Step step, Event event, long now) {
         if (!(step.role() instanceof Leader leader)) {
             return step;
@@ -30,8 +30,8 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
     }
 
     /**
-     * Handles PostgreSQL's report of a promotion. A trusted leader confirms it, and any other asks Redis to vouch.
-     * Either request is exempt from the rate limit, because it is sent only once per promotion.
+     * Handles PostgreSQL's report of a promotion. A trusted leader renews its term again, and any other asks Redis to
+     * vouch. Either request is exempt from the rate limit, because it is sent only once per promotion.
      */
     private Step onInherited(Leader role, TermResponse.Inherited response, long now) {
         if (role.continuity().knowsOf(response)) {
@@ -39,7 +39,7 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
         }
         var next = role.withContinuity(role.continuity().withPromotion(response, now));
         if (isTrusted(role, now)) {
-            return confirm(next, now);
+            return renewOnNewTimeline(next, now);
         }
         var timeout = leaderTransitions.callTimeout(role, now);
         return Step.to(next, new AcquireLease(role.bid(), Optional.of(role.record()), timeout));
@@ -48,11 +48,13 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
     private Step onLeaseGranted(Leader role, Optional<String> witness, long sentAt, long now) {
         var continuity = role.continuity().withWitness(witness);
         var next = role.withContinuity(continuity);
-        boolean trustedAfterPromotion = continuity.unconfirmed().isPresent() && isTrusted(role, now);
-        if (continuity.isVouchedFor(sentAt) || trustedAfterPromotion) {
-            return confirm(next, now);
+        if (continuity.unconfirmed().isEmpty()) {
+            return Step.to(next);
         }
-        // If Redis did not vouch in a request that was sent after the promotion, there is no other evidence.
+        if (continuity.isVouchedFor(sentAt) || isTrusted(role, now)) {
+            return renewOnNewTimeline(next, now);
+        }
+        // Only a request sent after the promotion can vouch. If this was one, no other evidence will follow.
         return continuity.followsPromotion(sentAt)
                 ? stepDownTransitions.stepDown(role, EndReason.EXPIRED, now)
                 : Step.to(next);
@@ -64,7 +66,7 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
     }
 
     /** Records that a later leader is ruled out, and repeats the renewal on the new timeline. */
-    private Step confirm(Leader role, long now) {
+    private Step renewOnNewTimeline(Leader role, long now) {
         var confirmed = role.withContinuity(role.continuity().confirmed());
         return Step.to(confirmed, leaderTransitions.renewTerm(confirmed, now));
     }

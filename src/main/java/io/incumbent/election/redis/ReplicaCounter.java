@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts the replicas of Redis, all of which must acknowledge the lease during a ride-through. The lease scripts return
- * {@code INFO replication} with their reply, so counting normally takes no request. If a ride-through needs it, the
- * WAIT command replaces INFO for counting, or is tested as the means to get acknowledgments.
+ * Counts the replicas of Redis, all of which must acknowledge the lease during a ride-through. The count normally comes
+ * from the <em>report</em>, which is the output of {@code INFO replication} that the lease scripts add to their reply.
+ * An instance that may ride through also sends the WAIT command in two cases: to count the replicas if there is no
+ * report, and to test that WAIT is allowed if the acknowledgments will depend on it.
  */
 public final class ReplicaCounter {
 
@@ -42,17 +43,16 @@ public final class ReplicaCounter {
     }
 
     /**
-     * Returns whether the lease scripts should run INFO. An instance that does not ride through still counts the
-     * replicas for the other instances, but stops if INFO is denied, because Redis would log every denial.
+     * Returns whether the lease scripts should run INFO. An instance that does not ride through counts the replicas
+     * only for the benefit of other instances. It gives up once INFO is denied, because Redis logs every denial.
      */
     boolean wantsReport() {
         return !lacksInfo || timing.ridesThroughDatabaseOutage();
     }
 
     /**
-     * Updates the count from a report without blocking. If the report does not suffice, this starts a WAIT command.
+     * Updates the count from a report, which is empty if INFO is unavailable. Starts WAIT if needed, without blocking.
      *
-     * @param report the output of {@code INFO replication}, or an empty string if the command is unavailable
      * @return completes when the count is up to date
      */
     public synchronized CompletableFuture<Void> onReport(String report) {
@@ -111,7 +111,7 @@ public final class ReplicaCounter {
                         info.id(), grant.epoch(), grant.synchronizations(), info.respondingReplicas()));
     }
 
-    /** Counts by waiting for one more replica than is known, repeatedly, until WAIT times out with fewer. */
+    /** WAIT returns how many replicas responded. This requests one more than is known, until it gets fewer. */
     private Uni<Void> countWithWait(Duration timeout) {
         int sought = replicas.mostSeen() + 1;
         return redis.wait(Integer.toString(sought), Long.toString(Math.max(1, timeout.toMillis())))
@@ -125,7 +125,7 @@ public final class ReplicaCounter {
     }
 
     private void onWaitResult(boolean works) {
-        // Back off after a failure, unless the previous WAIT worked. In that case, the next report retries it.
+        // A single failure after a success is retried with the next report. Any other failure starts a backoff.
         if (!works && !waitWorks) {
             nextWaitAt = Deadline.after(timing.renewInterval().multipliedBy(RENEWALS_UNTIL_RETRY), ticker.nanos());
         }

@@ -126,8 +126,7 @@ public record RoutingSettings(
         if (host == null || port == null) {
             throw modeRequires("the address of the Kubernetes API, but KUBERNETES_SERVICE_HOST or"
                     + " KUBERNETES_SERVICE_PORT is not set. Run this instance in a pod, where Kubernetes sets"
-                    + " both, or set "
-                    + KEY_PREFIX + "api-url");
+                    + " both, or set " + KEY_PREFIX + "api-url");
         }
         return ServiceAccount.apiUrl(host, port);
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** A line that the instance sends. Durations are rounded down to milliseconds. */
 sealed interface Response {
 
-    /** Its line also lists the supported optional features. {@code period} is the leadership validity period. */
+    /** {@code period} is the leadership validity period. In the line, optional features follow the group. */
     record Attached(Duration period, String group, Duration stopTimeout) implements Response {}
 
     /** The session may work under the term. */

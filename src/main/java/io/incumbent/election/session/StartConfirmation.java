@@ -11,30 +11,30 @@ import java.util.Optional;
  */
 final class StartConfirmation {
 
-    /** A client reports that it is working once it has scheduled the work, whose thread may not have run yet. */
+    /** A client confirms as soon as it has scheduled the work, so its thread gets this long to actually start. */
     private static final Duration START_ALLOWANCE = Duration.ofMillis(100);
 
-    private Optional<Deadline> confirmed = Optional.empty();
+    private Optional<Deadline> effectiveAt = Optional.empty();
 
     /** Observes an event and the state after it. Returns a command if the client should be prompted to confirm. */
     Optional<SessionCommand> onStep(SessionEvent event, SessionState state, long now) {
         if (state.work() != WorkState.RUNNING) {
-            confirmed = Optional.empty();
+            effectiveAt = Optional.empty();
         } else if (state.grant() instanceof Grant.Active active
                 && event instanceof SessionEvent.Received(long id, var request)
                 && id == active.session()) {
             if (request instanceof Request.Idle) {
-                // The work is now running, so this step has replied with RUN. WAKE prompts the next request.
-                confirmed = Optional.empty();
+                // This step has just replied to IDLE with RUN. WAKE prompts the request that confirms the start.
+                effectiveAt = Optional.empty();
                 return Optional.of(new SessionCommand.Send(id, new Response.Wake()));
             }
-            confirmed = confirmed.or(() -> Optional.of(Deadline.after(START_ALLOWANCE, now)));
+            effectiveAt = effectiveAt.or(() -> Optional.of(Deadline.after(START_ALLOWANCE, now)));
         }
         return Optional.empty();
     }
 
     /** Returns when the work counts as started, or empty if the session has not confirmed its start. */
     Optional<Deadline> effectiveAt() {
-        return confirmed;
+        return effectiveAt;
     }
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Filter;
 import java.util.logging.Formatter;
@@ -66,7 +65,7 @@ public final class LogFilter implements Filter {
     private static final Pattern DISCARDED_CONNECTION = Pattern.compile(
             "Datasource '[^']*': (This connection has been closed\\.|Closing connection in incorrect state \\w+)");
 
-    /** Logs harmless errors during shutdown, when a connection tries to use a thread pool that has already stopped. */
+    /** This category logs harmless errors at shutdown, when a connection uses a thread pool that has stopped. */
     private static final String VERTX_RECORDER_CATEGORY = "io.quarkus.vertx.core.runtime.VertxCoreRecorder";
 
     /**
@@ -138,22 +137,22 @@ public final class LogFilter implements Filter {
         return DEDUPLICATED_CATEGORIES.stream().noneMatch(category::startsWith) || deduplicate(record);
     }
 
-    /** Returns whether this is the first record with its text. Its stack trace is replaced with a summary. */
+    /** Returns whether this is the first record with its text. If so, its stack trace is replaced with a summary. */
     private boolean deduplicate(LogRecord record) {
-        var thrown = Optional.ofNullable(record.getThrown());
-        var text = text(record) + thrown.map(error -> ": " + error).orElse("");
+        var thrown = record.getThrown();
+        var text = thrown == null ? text(record) : text(record) + ": " + thrown;
         var now = record.getInstant();
-        var last = occurrences.compute(
+        var occurrence = occurrences.compute(
                 record.getLoggerName() + " " + text,
                 (_, previous) -> previous == null || previous.isExpired(now)
                         ? new Occurrence(now, record.getSequenceNumber())
                         : new Occurrence(now, previous.loggedSequence()));
         // Evict expired entries. Messages that contain a connection ID never repeat and would accumulate.
-        occurrences.values().removeIf(occurrence -> occurrence.isExpired(now));
-        if (last.loggedSequence() != record.getSequenceNumber()) {
+        occurrences.values().removeIf(entry -> entry.isExpired(now));
+        if (occurrence.loggedSequence() != record.getSequenceNumber()) {
             return false;
         }
-        if (thrown.isPresent()) {
+        if (thrown != null) {
             record.setThrown(null);
             replaceMessage(record, LogText.detail(LogText.withoutCredentials(text)));
         }

@@ -35,7 +35,7 @@ public final class OutageLog {
      */
     private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(61);
 
-    private static final String ANY_OPERATION = "";
+    private static final String UNNAMED_OPERATION = "";
 
     private static volatile Level recoveryLevel = Level.INFO;
 
@@ -52,22 +52,20 @@ public final class OutageLog {
      */
     private volatile boolean healthy;
 
+    // The state of the current outage.
     private int consecutiveFailures;
-
-    /** When the first of the consecutive failures occurred. */
-    private Instant failingSince = Instant.EPOCH;
-    /** The number of failures since the last recovery line. */
-    private int unreportedFailures;
+    private Instant failingSince = Instant.EPOCH; // The first of the consecutive failures.
+    private Instant lastFailureAt = Instant.EPOCH;
+    /** The latest kind of failure for each failing operation. */
+    private final Map<String, FailureKind> failingOperations = new HashMap<>();
     /**
-     * The reason why the service rejects calls during this outage, or null if it is unavailable or only times out.
-     * Later timeouts are attributed to it. For example, an authentication failure also causes pool timeouts.
+     * Why the service rejects calls, or null if it is unavailable or only times out. A rejection, such as a wrong
+     * password, also causes timeouts in the connection pool. The status keeps showing the rejection during those.
      */
     private @Nullable FailureKind rejectionKind;
 
-    /** The latest kind of failure for each failing operation. */
-    private final Map<String, FailureKind> failingOperations = new HashMap<>();
-
-    private Instant lastFailureAt = Instant.EPOCH;
+    // The state of the log. It can span several outages, because a recovery line may be rate-limited.
+    private int unreportedFailures; // Counted since the last recovery line.
     /** The kinds of failure that have been logged since the last recovery line. */
     private final Set<FailureKind> loggedKinds = new HashSet<>();
     /** When each line was last logged, keyed by failure kind or by the recovery message. */
@@ -131,7 +129,7 @@ public final class OutageLog {
 
     /** Records a failure and returns the number of consecutive failures, including this one. */
     public int recordFailure(Throwable cause) {
-        return recordFailure(ANY_OPERATION, cause);
+        return recordFailure(UNNAMED_OPERATION, cause);
     }
 
     /** Like {@link #recordFailure(Throwable)}, for an operation whose name comes from a small, fixed set. */
@@ -177,7 +175,7 @@ public final class OutageLog {
     }
 
     public void recordSuccess() {
-        recordSuccess(ANY_OPERATION);
+        recordSuccess(UNNAMED_OPERATION);
     }
 
     public void recordSuccess(String operation) {
@@ -194,7 +192,7 @@ public final class OutageLog {
     private synchronized void endOutageIfRecovered(String operation) {
         var now = clock.instant();
         failingOperations.remove(operation);
-        failingOperations.values().removeIf(FailureKind::isServiceUnavailable); // Any success disproves these.
+        failingOperations.values().removeIf(FailureKind::isServiceUnavailable); // The service has just responded.
         if (!failingOperations.isEmpty() && now.isBefore(lastFailureAt.plus(FAILURE_EXPIRY))) {
             return;
         }

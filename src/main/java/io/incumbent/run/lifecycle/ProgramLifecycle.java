@@ -54,7 +54,6 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         var goal = state.goal().after(event);
         var transition =
                 switch (event) {
-                    case Requested _ -> to(phase);
                     case ProgramEvent.Unhealthy _ -> onUnhealthy(phase, now);
                     case ProgramEvent.StoppedUnhealthy stopped -> onStoppedUnhealthy(phase, stopped, now);
                     case ProgramEvent.NoSuccessor(boolean canElect) ->
@@ -63,10 +62,14 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
                                 : to(phase);
                     case Observed observed -> onObserved(phase, goal, observed, now);
                     case FailuresCounted(var term, var failures) ->
-                        isReadingHistory(phase, term) ? startAfterBackoff(term, failures, now) : to(phase);
-                    case ProgramEvent.RunsChecked _, ProgramEvent.CheckFailed _, ProgramEvent.ResultRecorded _ ->
-                        to(phase);
+                        phase instanceof ReadingHistory reading
+                                        && reading.term().equals(term)
+                                ? startAfterBackoff(term, failures, now)
+                                : to(phase);
                     case Exited exited -> phase instanceof Active active ? onExited(active, exited, now) : to(phase);
+                    case Requested _ -> to(phase); // The next Observed event acts on the new goal.
+                    case ProgramEvent.RunsChecked _, ProgramEvent.CheckFailed _, ProgramEvent.ResultRecorded _ ->
+                        to(phase); // These occur only for a job.
                 };
         return new Step(new ProgramState(transition.phase(), goal), transition.commands());
     }
@@ -119,7 +122,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
             case Killing(int attempts, var retryAt) -> retryAt.hasPassed(now) ? sendKill(attempts + 1, now) : to(phase);
             case Failed _ when goal.isPermanent() -> to(new Finished());
             case Failed failed ->
-                observed.trustIn(failed.term()).isEmpty() ? exit(failed, /* termEnded= */ true) : to(phase);
+                observed.trustIn(failed.term()).isEmpty() ? exitIncumbent(failed, /* termEnded= */ true) : to(phase);
             case Finished _, Abandoned _, JobPhase _ -> to(phase);
         };
     }
@@ -145,10 +148,10 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         if (!canElect) { // If this instance exited, the group could not elect another leader.
             return to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
         }
-        return failed.exitAt().hasPassed(now) ? exit(failed, /* termEnded= */ false) : to(failed);
+        return failed.exitAt().hasPassed(now) ? exitIncumbent(failed, /* termEnded= */ false) : to(failed);
     }
 
-    private static Transition exit(Failed failed, boolean termEnded) {
+    private static Transition exitIncumbent(Failed failed, boolean termEnded) {
         return to(new Finished(), new ProgramCommand.ExitAfterFailure(failed.term(), failed.exitCode(), termEnded));
     }
 
@@ -162,11 +165,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
                 new ProgramCommand.CountFailures(term));
     }
 
-    private static boolean isReadingHistory(Phase phase, Term term) {
-        return phase instanceof ReadingHistory reading && reading.term().equals(term);
-    }
-
-    /** The delay counts from the latest failure, so the time as a standby is part of it. */
+    /** The backoff began at the latest failure, so time spent as a standby since then has shortened it. */
     private static Transition startAfterBackoff(Term term, RecentFailures failures, long now) {
         var delay = failures.restartDelay();
         if (!delay.isPositive()) {
@@ -226,16 +225,8 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
     private Transition onExited(Active phase, Exited exited, long now) {
         var unblocked = to(new Idle(), new ProgramCommand.UnblockRelease());
         return switch (phase) {
-            case Running running
-            when !exited.deadlineExpired() -> {
-                int exitCode = exited.exitCode();
-                var next = onExitedOnItsOwn(running, exitCode, now).precededBy(new ProgramCommand.UnblockRelease());
-                yield isExpected(exitCode)
-                        ? next
-                        : next.precededBy(new ProgramCommand.ReportFailure(
-                                failure(running.term(), exitCode), policy.mayRestart()));
-            }
-            // The supervisor enforces the stop timeout shortly before killAt, so an exit that late was forced.
+            case Running running when !exited.deadlineExpired() -> onExitedOnItsOwn(running, exited.exitCode(), now);
+            // The supervisor enforces the stop timeout shortly before killAt, so an exit that late was a kill.
             case Terminating(var term, var killAt)
             when killAt.remaining(now).compareTo(ProgramPolicy.SUPERVISOR_ALLOWANCE) <= 0 ->
                 unblocked.precededBy(new ProgramCommand.ReportOverrun(term));
@@ -243,28 +234,37 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         };
     }
 
+    /** The exit is a failure, is expected, or is neither: an exit code of 0 whose meaning the user has not set. */
+    private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {
+        var next = restartOrExit(running, exitCode, now).precededBy(new ProgramCommand.UnblockRelease());
+        if (isExpected(exitCode)) {
+            return next;
+        }
+        var report = isFailure(exitCode)
+                ? WorkFailure.exited(running.term(), exitCode)
+                : new WorkFailure(running.term(), WorkFailure.Cause.EXITED_EARLY, OptionalInt.of(0));
+        return next.precededBy(new ProgramCommand.ReportFailure(report, policy.mayRestart()));
+    }
+
+    private boolean isFailure(int exitCode) {
+        return exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;
+    }
+
     private boolean isExpected(int exitCode) {
         return exitCode == 0 && policy.exitZero() == ExitZero.EXPECTED;
     }
 
-    private WorkFailure failure(Term term, int exitCode) {
-        return exitCode == 0 && policy.exitZero() == ExitZero.UNSPECIFIED
-                ? new WorkFailure(term, WorkFailure.Cause.EXITED_EARLY, OptionalInt.of(0))
-                : WorkFailure.exited(term, exitCode);
-    }
-
-    private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {
+    private Transition restartOrExit(Running running, int exitCode, long now) {
         if (!policy.mayRestart()) {
             return to(new Finished(), new ProgramCommand.StepDownAndExit(running.term(), exitCode));
         }
         boolean resetsBackoff = running.stableAt().hasPassed(now) || isExpected(exitCode);
         var earlier = resetsBackoff ? RecentFailures.NONE : running.failures();
-        // Only a quick failure delays a restart. Every exit is counted as one, so that no restart is immediate.
+        // Only a quick failure causes a delay. No restart may be immediate, so every exit counts as a quick failure.
         var failures = earlier.plus(/* age= */ Duration.ZERO, /* quick= */ true);
         var delay = failures.restartDelay();
         var restart = new BackingOff(running.term(), failures, Deadline.after(delay, now));
-        boolean isFailure = exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;
-        return isFailure && policy.exitsOnFailure()
+        return isFailure(exitCode) && policy.exitsOnFailure()
                 ? to(failed(running.term(), exitCode, restart, now), new ProgramCommand.RequestHandover(exitCode))
                 : to(restart, new ProgramCommand.ReportRestart(exitCode, delay));
     }

@@ -13,7 +13,6 @@ import io.vertx.redis.client.RedisOptions;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
@@ -47,7 +46,7 @@ final class RedisTls {
                 new ReloadingTls(files).live().applyTo(options);
                 options.setTrustAll(false).setHostnameVerificationAlgorithm("HTTPS");
             } else if (named.orElse(null) instanceof VertxCertificateHolder holder) {
-                rejectNumberedKeyVariables(holder, System.getenv().keySet());
+                rejectNumberedKeyVariables(holder);
                 new RegistryTls(holder, vertx).applyTo(options);
             } else if (hasQuarkusCa) {
                 options.setTrustAll(false); // Vert.x would otherwise ignore the CA.
@@ -82,9 +81,9 @@ final class RedisTls {
     }
 
     /** Quarkus reads a number in a variable name as a list index, and then ignores the variable. */
-    private static void rejectNumberedKeyVariables(VertxCertificateHolder configuration, Set<String> variables) {
+    private static void rejectNumberedKeyVariables(VertxCertificateHolder configuration) {
         var name = configuration.getName().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
-        for (var variable : variables) {
+        for (var variable : System.getenv().keySet()) {
             if (configuration.getKeyStore() == null
                     && variable.matches("QUARKUS_TLS_" + name + "_KEY_STORE_PEM_\\d+_(CERT|KEY)")) {
                 throw new ConfigurationException("Quarkus ignores " + variable + " because of the number in its name."

@@ -101,7 +101,7 @@ public class ChannelListener {
     private volatile @Nullable Connection current;
     private volatile boolean poolerPresent;
     private boolean running; // Guarded by this.
-    private boolean losesNotifications;
+    private boolean poolerLosesNotifications;
     private int consecutiveFailures;
 
     @Inject
@@ -173,7 +173,7 @@ public class ChannelListener {
         }
     }
 
-    /** Ends the thread after the last subscription, and records that, so that {@link #subscribe} starts a new one. */
+    /** The thread ends when no subscription is left. {@link #subscribe} then has to start a new one. */
     private synchronized boolean keepRunning() {
         running = !subscriptions.isEmpty();
         return running;
@@ -200,7 +200,7 @@ public class ChannelListener {
     /** Delivers notifications until no subscriber is active. */
     private void listen(Connection connection, Set<Subscription> listening, Loop loop) throws SQLException {
         poolerPresent = PoolerCheck.adaptToPooler(connection);
-        losesNotifications = poolerPresent && !PoolerCheck.receivesNotifications(connection, connections);
+        poolerLosesNotifications = poolerPresent && !PoolerCheck.receivesNotifications(connection, connections);
         var nextHealthCheck = Deadline.after(healthCheckInterval, System.nanoTime());
         current = connection;
         try {
@@ -251,7 +251,7 @@ public class ChannelListener {
             if (listening.contains(subscription)) {
                 continue;
             }
-            if (losesNotifications) {
+            if (poolerLosesNotifications) {
                 subscription.subscriber.onPoolerDetected(); // The subscriber may become inactive.
             }
             if (subscription.subscriber.isActive()) {

@@ -74,12 +74,14 @@ public record Source(
      * {@code user:password} stands for Basic credentials.
      */
     public Optional<String> wwwAuthenticateScheme() {
-        return token().filter(token -> token.usesHeader("Authorization"))
+        return tokenIn("Authorization")
                 .map(token -> token.secrets().stream().anyMatch(secret -> secret.contains(":")) ? "Basic" : "Bearer");
     }
 
-    private Optional<AuthMethod.Token> token() {
-        return authentication.orElse(null) instanceof AuthMethod.Token token ? Optional.of(token) : Optional.empty();
+    private Optional<AuthMethod.Token> tokenIn(String header) {
+        return authentication.orElse(null) instanceof AuthMethod.Token token && token.usesHeader(header)
+                ? Optional.of(token)
+                : Optional.empty();
     }
 
     /** Returns the request headers to store with the signal. A header that carries the secret is never stored. */
@@ -91,7 +93,7 @@ public record Source(
     }
 
     private boolean shouldStore(String name) {
-        boolean containsSecret = token().filter(token -> token.usesHeader(name)).isPresent();
+        boolean containsSecret = tokenIn(name).isPresent();
         return !containsSecret
                 && StoredHeaders.isAllowed(name)
                 && headers.stream()
