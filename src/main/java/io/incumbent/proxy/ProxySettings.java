@@ -65,12 +65,22 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
                 throw new ConfigurationException(
                         "incumbent.proxy.port and " + key + " are both " + port + ". Use two different ports.");
             }
-            requireTargetIsNotOwnPort(target, key, ownPort);
+            if (target.port() == ownPort) {
+                requireOtherMachine(target, key);
+            }
         });
-        // A target on the proxy's port number is the proxy itself only if the proxy also listens on that address.
-        if (isWildcard(listener.host())
-                || (target.port() == port && resolve(listener.host()).equals(resolve(target.host())))) {
-            requireTargetIsNotOwnPort(target, "incumbent.proxy.port", port);
+        // The proxy may share its port number with a local target, unless it also listens on the target's address.
+        if (target.port() == port
+                && (isWildcard(listener.host()) || resolve(listener.host()).equals(resolve(target.host())))) {
+            requireOtherMachine(target, "incumbent.proxy.port");
+        }
+    }
+
+    /** Fails if a target whose port equals the setting {@code key} is on this machine. */
+    private static void requireOtherMachine(ServerAddress target, String key) {
+        if (isLocal(target.host())) {
+            throw new ConfigurationException("incumbent.proxy.target points to Incumbent itself, because " + key
+                    + " is " + target.port() + ". Give Incumbent and your application different ports.");
         }
     }
 
@@ -95,13 +105,6 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
         return address.filter(it -> !isWildcard(it.host()))
                 .orElseThrow(() -> new ConfigurationException("incumbent.proxy.advertised-address must be a host, or a"
                         + " host and port, that the other instances can reach, such as web-1 or 192.0.2.7:8081."));
-    }
-
-    private static void requireTargetIsNotOwnPort(ServerAddress target, String key, int ownPort) {
-        if (target.port() == ownPort && isLocal(target.host())) {
-            throw new ConfigurationException("incumbent.proxy.target points to Incumbent itself, because " + key
-                    + " is " + ownPort + ". Give Incumbent and your application different ports.");
-        }
     }
 
     private static boolean isWildcard(String host) {

@@ -45,7 +45,7 @@ final class SentRequests {
         return Optional.ofNullable(sent.remove(exchange)).map(Sent::route);
     }
 
-    /** Returns the local application's open requests, except streams and idle ones whose client may have left. */
+    /** Returns the local requests that a handover waits for. It ignores streams, and clients that may have left. */
     List<Sent> inProgress(long now) {
         return sent.values().stream()
                 .filter(it -> it.route() instanceof Route.Local)
@@ -72,14 +72,14 @@ final class SentRequests {
         }
     }
 
-    /** A stream expires with its term. For any other request, the end of the term starts the grace period. */
+    /** A stream expires with its term. For any other request, the first call after the term starts the grace period. */
     private boolean hasExpired(Exchange exchange, Route route, long now) {
         boolean stream = exchange.response().isStream();
-        // A slow client may still be reading a response that the former leader has sent in full.
-        boolean onlyClientIsLate = route instanceof Route.Remote
+        // The former leader may have sent the whole response, so a slow client resets the grace period.
+        boolean heldUpByClient = route instanceof Route.Remote
                 && !stream
                 && !exchange.connection().channel().isWritable();
-        if (exchange.isAnswered() || !routes.isOver(route) || onlyClientIsLate) {
+        if (exchange.isAnswered() || !routes.isOver(route) || heldUpByClient) {
             graceEnds.remove(exchange);
             return false;
         }

@@ -7,7 +7,7 @@ import io.incumbent.platform.database.schema.SchemaInspection;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Checks whether commits wait for standbys, and whether those standbys are available. */
+/** Checks whether a PostgreSQL failover is safe. In this class, a standby is a PostgreSQL replica. */
 final class ReplicationChecks {
 
     static final String REDIS_OUTAGE = "postgresql.redis-outage";

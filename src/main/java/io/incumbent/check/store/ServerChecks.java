@@ -15,8 +15,8 @@ import org.postgresql.PGProperty;
 import org.postgresql.jdbc.SslMode;
 
 /**
- * Checks the PostgreSQL server and the connection to it. {@code FOR KEY SHARE} locks nothing here. It keeps a pooler
- * such as Pgpool-II from sending a query to a standby.
+ * Checks the PostgreSQL server and the connection to it. Some queries end in {@code FOR KEY SHARE}, which locks nothing
+ * in them but keeps a pooler such as Pgpool-II from sending them to a standby.
  */
 final class ServerChecks {
 

@@ -74,8 +74,7 @@ public final class LeadershipStore implements TermStore {
         this.callTimeout = timing.callTimeout();
         this.instanceTable =
                 new InstanceTable(identity, timing, config.staleAfter(), connections::maxConnections, advertisement);
-        var claimTimeout =
-                timing.callTimeout().multipliedBy(CLAIM_TIMEOUT_PERCENT).dividedBy(100);
+        var claimTimeout = callTimeout.multipliedBy(CLAIM_TIMEOUT_PERCENT).dividedBy(100);
         this.leadershipTable =
                 new LeadershipTable(identity, instanceTable, timing, leaseStore, claimTimeout, new SecureRandom());
         this.failureTable =
@@ -239,7 +238,7 @@ public final class LeadershipStore implements TermStore {
             try {
                 saveFailures(connection);
             } finally {
-                leadershipTable.warmUp(connection); // This writes the heartbeat.
+                leadershipTable.warmUp(connection); // Its dummy claim writes the heartbeat, even if saving has failed.
             }
         });
     }

@@ -18,8 +18,8 @@ import java.util.Optional;
  *
  * @param grantedTerm the highest stored term if the statement granted the lease, or empty if it did not
  * @param storedTerm the highest term that a lease holder has stored
- * @param lease the holder of the lease, if any
- * @param term the holder of the term in the {@code leadership} table, if any
+ * @param heldLease the holder of the lease, if any
+ * @param heldTerm the holder of the term in the {@code leadership} table, if any
  * @param releasedBid the bid that was last released
  * @param successor the instance for which the lease is reserved, or empty for an open election
  * @param reservedFor the time until the reservation ends
@@ -27,8 +27,8 @@ import java.util.Optional;
 record LeaseRow(
         Optional<Term> grantedTerm,
         Term storedTerm,
-        Optional<Grant> lease,
-        Optional<Grant> term,
+        Optional<Grant> heldLease,
+        Optional<Grant> heldTerm,
         String releasedBid,
         Optional<String> successor,
         Duration reservedFor) {
@@ -83,13 +83,13 @@ record LeaseRow(
         if (grantedTerm.isPresent()) {
             return new LeaseResponse.Granted(grantedTerm.get());
         }
-        // A rejection names one holder. In order of preference, that is another bid with the lease, another bid with
-        // the term (which does not block a renewal), or this bid if it has the lease.
-        var otherLease = lease.filter(grant -> !grant.isHeldBy(bid));
-        var otherTerm = term.filter(grant -> !isRenewal && !grant.isHeldBy(bid));
-        var blocking = otherLease.or(() -> otherTerm).or(() -> lease);
-        if (blocking.isPresent()) {
-            return rejection(blocking.get(), otherTerm);
+        // Another bid's term blocks a new bid, but not a renewal.
+        var blockingTerm = heldTerm.filter(grant -> !isRenewal && !grant.isHeldBy(bid));
+        // A rejection names only one holder. It names this bid's own lease only if no other bid is in the way.
+        var otherLease = heldLease.filter(grant -> !grant.isHeldBy(bid));
+        var named = otherLease.or(() -> blockingTerm).or(() -> heldLease);
+        if (named.isPresent()) {
+            return rejection(named.get(), blockingTerm);
         }
         boolean isReservedForOther = successor.isPresent() && !successor.get().equals(bid.instance());
         if (isReservedForOther && !isRenewal && !isReleased(bid)) {
@@ -102,7 +102,7 @@ record LeaseRow(
 
     /** Returns the response to a probe, or empty if neither the lease nor the term is held. */
     Optional<LeaseResponse> responseToProbe() {
-        return lease.or(() -> term).map(grant -> rejection(grant, term));
+        return heldLease.or(() -> heldTerm).map(grant -> rejection(grant, heldTerm));
     }
 
     /**

@@ -71,20 +71,18 @@ public final class PostgresSubscription implements NotificationSubscription {
 
     private void onPolled(Optional<RecentNotifications> result) {
         try {
-            if (result.isPresent()) {
-                // Messages may have been missed if this is the first poll, or if some are no longer stored.
-                var newMessages = lastPoll.flatMap(result.get()::since);
-                lastPoll = result;
-                if (newMessages.isPresent()) {
-                    newMessages.get().forEach(dispatcher::onMessage);
-                } else {
-                    dispatcher.onMessagesMissed();
-                }
-            }
+            result.ifPresent(this::dispatchNewMessages);
         } finally {
             lastPollFailed = result.isEmpty();
             pollInProgress.set(false);
         }
+    }
+
+    private void dispatchNewMessages(RecentNotifications recent) {
+        // This is empty if there is no earlier poll, or if some of the new messages are no longer stored.
+        var newMessages = lastPoll.flatMap(recent::since);
+        lastPoll = Optional.of(recent);
+        newMessages.ifPresentOrElse(messages -> messages.forEach(dispatcher::onMessage), dispatcher::onMessagesMissed);
     }
 
     @Override

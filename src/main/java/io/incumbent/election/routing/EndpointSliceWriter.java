@@ -1,12 +1,13 @@
 package io.incumbent.election.routing;
 
+import static io.incumbent.platform.kubernetes.Resource.ENDPOINT_SLICES;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
 import io.incumbent.platform.kubernetes.ApiException;
 import io.incumbent.platform.kubernetes.ApiServer;
 import io.incumbent.platform.kubernetes.KubernetesFailure;
-import io.incumbent.platform.kubernetes.Resource;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
@@ -53,9 +54,9 @@ final class EndpointSliceWriter implements RoutingWriter {
     @Override
     public void prepareAsStandby() throws ApiException, InterruptedException {
         for (var slice : slices) {
-            var withThisOwner = api.get(Resource.ENDPOINT_SLICES, slice.name()).flatMap(slice::withOwner);
+            var withThisOwner = api.get(ENDPOINT_SLICES, slice.name()).flatMap(slice::withOwner);
             if (withThisOwner.isPresent()) {
-                api.update(Resource.ENDPOINT_SLICES, slice.name(), withThisOwner.get());
+                api.update(ENDPOINT_SLICES, slice.name(), withThisOwner.get());
             }
         }
     }
@@ -65,18 +66,18 @@ final class EndpointSliceWriter implements RoutingWriter {
         for (var slice : slices) {
             // A slice without an address of this pod only needs to be emptied, once per term.
             if (slice.address().isPresent() || !fullyReconciledTerm.equals(term)) {
-                write(slice, term);
+                reconcile(slice, term);
             }
         }
         fullyReconciledTerm = term;
     }
 
-    private void write(LeaderSlice slice, Term term) throws ApiException, InterruptedException {
-        var existing = api.get(Resource.ENDPOINT_SLICES, slice.name());
+    private void reconcile(LeaderSlice slice, Term term) throws ApiException, InterruptedException {
+        var existing = api.get(ENDPOINT_SLICES, slice.name());
         if (existing.isPresent()) {
             update(slice, existing.get(), term);
         } else if (slice.address().isPresent() && leadership.isLeaderFor(term)) {
-            api.create(Resource.ENDPOINT_SLICES, slice.newSlice(term));
+            api.create(ENDPOINT_SLICES, slice.newSlice(term));
         }
     }
 
@@ -96,7 +97,7 @@ final class EndpointSliceWriter implements RoutingWriter {
                             + ", and PostgreSQL has not confirmed that this instance's term " + term + " is current");
         }
         if (leadership.isLeaderFor(term)) {
-            api.update(Resource.ENDPOINT_SLICES, slice.name(), updated.get());
+            api.update(ENDPOINT_SLICES, slice.name(), updated.get());
             if (hasHigherOrUnknownTerm) {
                 LOG.warn(LogMessage.of("replaced an EndpointSlice that was written in a term that no instance holds")
                         .with("slice", slice.name())
@@ -121,7 +122,7 @@ final class EndpointSliceWriter implements RoutingWriter {
     @Override
     public boolean routesToThisPod() throws ApiException, InterruptedException {
         for (var slice : slices) {
-            if (api.get(Resource.ENDPOINT_SLICES, slice.name())
+            if (api.get(ENDPOINT_SLICES, slice.name())
                     .filter(slice::containsThisPod)
                     .isPresent()) {
                 return true;
@@ -136,9 +137,9 @@ final class EndpointSliceWriter implements RoutingWriter {
             return;
         }
         for (var slice : slices) {
-            var existing = api.get(Resource.ENDPOINT_SLICES, slice.name()).filter(slice::containsThisPod);
+            var existing = api.get(ENDPOINT_SLICES, slice.name()).filter(slice::containsThisPod);
             if (existing.isPresent()) {
-                api.update(Resource.ENDPOINT_SLICES, slice.name(), LeaderSlice.withoutEndpoints(existing.get()));
+                api.update(ENDPOINT_SLICES, slice.name(), LeaderSlice.withoutEndpoints(existing.get()));
             }
         }
     }

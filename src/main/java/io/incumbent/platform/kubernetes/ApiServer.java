@@ -49,10 +49,7 @@ public final class ApiServer {
     /** Caps Retry-After, because the Service cannot be routed to a new leader while the caller waits to retry. */
     private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(1);
 
-    /**
-     * Requests only the metadata of an object. Incumbent reads only the names and labels of pods, and the metadata is
-     * about a tenth of the full response.
-     */
+    /** Requests only the metadata, about a tenth of an object. Incumbent reads only the names and labels of pods. */
     private static final String METADATA_TYPE = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
     private static final String METADATA_LIST_TYPE = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
@@ -221,10 +218,7 @@ public final class ApiServer {
         }
     }
 
-    /**
-     * Closes the client, so that the next request reconnects with the current CA certificate, and returns the exception
-     * to throw.
-     */
+    /** Closes the client, so that the next request reconnects with the current CA certificate. */
     private ApiException handleNoResponse(Verb verb, Resource resource, String reason, Exception error) {
         close();
         return new ApiException(

@@ -55,7 +55,7 @@ public final class LogText {
 
     /** Returns {@link #oneLine} of the text, truncated to {@link #MAX_EXCERPT_LENGTH}. */
     public static String excerpt(String text) {
-        return truncate(oneLine(text), MAX_EXCERPT_LENGTH);
+        return truncateToExcerpt(oneLine(text));
     }
 
     /** Returns a single line of printable characters unchanged, and {@link #oneLine} of any other text. */
@@ -70,7 +70,7 @@ public final class LogText {
 
     /** Replaces each unprintable character with a question mark, and truncates to {@link #MAX_EXCERPT_LENGTH}. */
     public static String sanitizeValue(String value) {
-        return truncate(UNPRINTABLE_CHARACTER.matcher(value).replaceAll("?"), MAX_EXCERPT_LENGTH);
+        return truncateToExcerpt(UNPRINTABLE_CHARACTER.matcher(value).replaceAll("?"));
     }
 
     /** Truncates the text to {@link #MAX_EXCERPT_LENGTH} without sanitizing it. The result is not safe to log. */

@@ -23,7 +23,7 @@ public final class UrlCredentials {
     private static final Pattern LIST_SEPARATOR = Pattern.compile(",\\s*(?=(?:rediss?|unix|https?)://)");
     private static final Pattern SCHEME = Pattern.compile("(?i)\\s*(?:jdbc:)?[a-z][a-z0-9+.-]*://");
     private static final Pattern IPV6_HOST = Pattern.compile("\\[[0-9A-Fa-f:.%]+](?::\\d+)?");
-    private static final Pattern END_OF_AUTHORITY = Pattern.compile("[/?#]|\\z");
+    private static final Pattern AUTHORITY = Pattern.compile("[^/?#]*");
 
     /** Matches a common parameter name and =. After an ampersand, this text is unlikely to be part of a password. */
     private static final String PARAMETER =
@@ -77,6 +77,7 @@ public final class UrlCredentials {
         var passwords = Stream.concat(inUserInfo, inParameters)
                 .flatMap(password -> Stream.of(password, password.replace("\\", "")))
                 .flatMap(password -> Stream.of(password, password.split("[&#,]", -1)[0]));
+        // The structure of another client's connection string is unknown, so all of it counts as a password.
         return KEY_VALUE_FORMAT.matcher(urls).lookingAt() ? Stream.concat(Stream.of(urls), passwords) : passwords;
     }
 
@@ -121,14 +122,14 @@ public final class UrlCredentials {
     /** Returns the index of the {@code @} that ends the user information, or an index below {@code start} if none. */
     private static int endOfUserInfo(String text, int start, int end) {
         var upToParameter = UP_TO_PARAMETER.matcher(text).region(start, end);
-        int lastAt = text.lastIndexOf('@', (upToParameter.lookingAt() ? upToParameter.end() : end) - 1);
+        int searchEnd = upToParameter.lookingAt() ? upToParameter.end() : end;
+        int lastAt = text.lastIndexOf('@', searchEnd - 1);
         int colon = text.indexOf(':', indexAfter(IPV6_HOST.matcher(text).region(start, end)));
         if (colon >= 0 && colon < lastAt) {
             return lastAt; // The password may contain any character, so it extends to the last possible @.
         }
         // Without a colon there is no password, but the username can be a token. Only an @ before the path counts.
-        var authority = END_OF_AUTHORITY.matcher(text).region(start, end);
-        return authority.find() ? text.lastIndexOf('@', authority.start() - 1) : lastAt;
+        return text.lastIndexOf('@', indexAfter(AUTHORITY.matcher(text).region(start, end)) - 1);
     }
 
     /** Returns the index after the match at the start of the region, or the start of the region if there is none. */

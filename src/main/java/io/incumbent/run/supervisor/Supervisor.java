@@ -96,7 +96,7 @@ public final class Supervisor {
         } catch (IOException | RuntimeException e) {
             // Printing an uncaught exception could block and keep this process alive. Incumbent would then assume that
             // the program is running.
-            var threads = new SupervisorThreads(() -> {});
+            var threads = new SupervisorThreads(/* killProgram= */ () -> {});
             threads.warn("the supervisor cannot start: " + e);
             threads.flushWarnings();
             Runtime.getRuntime().halt(1);
@@ -141,14 +141,15 @@ public final class Supervisor {
      * which would otherwise delay the start of the program or the SIGKILL at its deadline.
      */
     private void warmUp() {
-        // The run starts at time 0, and its deadline is at time 1.
+        long deadline = 1;
         State state = new State.Idle();
-        for (var event : List.of(new Message.Start(1), new Event.Spawned(1), new Message.Terminate())) {
-            state = supervision.step(state, event, 0).state();
+        for (var event : List.of(new Message.Start(deadline), new Event.Spawned(1), new Message.Terminate())) {
+            state = supervision.step(state, event, /* now= */ 0).state();
         }
-        state = supervision.step(state, new Event.Tick(), 1).state();
-        var _ = supervision.step(state, new Event.NoChildrenLeft(), 1);
-        var _ = supervision.step(new State.Running(new Program.Lingering(0, 1), 1), new Event.Tick(), 1);
+        state = supervision.step(state, new Event.Tick(), deadline).state();
+        var _ = supervision.step(state, new Event.NoChildrenLeft(), deadline);
+        var lingering = new State.Running(new Program.Lingering(/* exitCode= */ 0, deadline), deadline);
+        var _ = supervision.step(lingering, new Event.Tick(), deadline);
         execute(new Command.KillLeftovers()); // There are no children yet.
     }
 

@@ -26,7 +26,7 @@ public final class PostgresUri {
 
     private static final Pattern SCHEME = Pattern.compile("(?i)postgres(?:ql)?://");
 
-    /** Matches what follows the credentials. An {@code @} before the query would be part of a misread password. */
+    /** Matches what follows the credentials. It rejects an {@code @} before the query, which may end a password. */
     private static final Pattern LOCATION =
             Pattern.compile("(?<hosts>[^/?@]*)(?:/(?<database>[^?@]*))?(?:\\?(?<query>.*))?");
 
@@ -94,10 +94,10 @@ public final class PostgresUri {
             throw new IllegalArgumentException("the URL is malformed. " + ENCODING_ADVICE);
         }
         var values = new LinkedHashMap<String, String>();
-        var credentials = rest.substring(0, Math.max(at, 0)).split(":", 2);
-        put(values, "user", credentials[0]);
-        put(values, "password", credentials.length > 1 ? credentials[1] : null);
-        put(values, "dbname", uri.group("database"));
+        var credentials = (at < 0 ? "" : rest.substring(0, at)).split(":", 2);
+        putDecoded(values, "user", credentials[0]);
+        putDecoded(values, "password", credentials.length > 1 ? credentials[1] : null);
+        putDecoded(values, "dbname", uri.group("database"));
         // As in libpq, a parameter takes precedence over the corresponding part of the URI.
         for (var parameter : Objects.requireNonNullElse(uri.group("query"), "").split("&", -1)) {
             if (!parameter.isEmpty()) {
@@ -133,7 +133,7 @@ public final class PostgresUri {
         if (nameAndValue.length < 2 || !name.matches("[\\w.-]+") || mayEndPassword) {
             throw new IllegalArgumentException("each parameter must have the form name=value. " + ENCODING_ADVICE);
         }
-        put(values, name, nameAndValue[1]);
+        putDecoded(values, name, nameAndValue[1]);
     }
 
     /** Returns the equivalent JDBC URL, which includes the user and the password. */
@@ -175,7 +175,7 @@ public final class PostgresUri {
         }
     }
 
-    private static void put(Map<String, String> values, String name, @Nullable String encoded) {
+    private static void putDecoded(Map<String, String> values, String name, @Nullable String encoded) {
         if (encoded != null && !encoded.isEmpty()) {
             // Many URL builders encode the spaces in options as plus signs.
             values.put(name, decode(name.equals("options") ? encoded.replace('+', ' ') : encoded));
@@ -196,34 +196,36 @@ public final class PostgresUri {
     private static String addresses(String authority, String hostParameter, String portParameter) {
         var inAuthority = parseAddresses(authority, /* allowBareIpv6= */ false);
         var hosts = hostParameter.isEmpty() ? inAuthority : parseAddresses(hostParameter, /* allowBareIpv6= */ true);
-        var ports = ports(inAuthority, portParameter, hosts.size());
+        var inPortParameter = List.of(portParameter.split(",", -1)); // Without the parameter, this is one empty port.
+        if (!fits(inPortParameter, hosts.size())) {
+            throw new IllegalArgumentException("the port parameter must have one port, or one port for each host");
+        }
+        boolean authorityPortsApply = portParameter.isEmpty() && fits(inAuthority, hosts.size());
         var addresses = new ArrayList<String>();
         for (int i = 0; i < hosts.size(); i++) {
             var address = hosts.get(i);
             if (address.host().isEmpty()) {
                 throw socketsNotSupported();
             }
-            var listedPort = ports.size() == 1 ? ports.getFirst() : ports.get(i);
-            // The order of precedence is the port parameter, the port next to the host, and the authority's port.
-            boolean ownPortWins = portParameter.isEmpty() && !address.port().isEmpty();
-            var port = ownPortWins || listedPort.isEmpty() ? address.port() : listedPort;
+            var port = entryForHost(inPortParameter, i);
+            if (port.isEmpty()) {
+                port = address.port();
+            }
+            if (port.isEmpty() && authorityPortsApply) {
+                port = entryForHost(inAuthority, i).port();
+            }
             addresses.add(address.host() + portSuffix(port));
         }
         return String.join(",", addresses);
     }
 
-    /** Returns one port for all hosts, or one for each host. A port is empty if it is not specified. */
-    private static List<String> ports(List<Address> inAuthority, String portParameter, int hostCount) {
-        // The authority's ports are unusable if the host parameter lists a different number of hosts.
-        boolean authorityFits = inAuthority.size() == 1 || inAuthority.size() == hostCount;
-        if (portParameter.isEmpty() && authorityFits) {
-            return inAuthority.stream().map(Address::port).toList();
-        }
-        var ports = List.of(portParameter.split(",", -1)); // Without the parameter, this is one empty port.
-        if (ports.size() != 1 && ports.size() != hostCount) {
-            throw new IllegalArgumentException("the port parameter must have one port, or one port for each host");
-        }
-        return ports;
+    /** Returns whether the list has one entry for all hosts, or one for each host. */
+    private static boolean fits(List<?> entries, int hostCount) {
+        return entries.size() == 1 || entries.size() == hostCount;
+    }
+
+    private static <T> T entryForHost(List<T> entries, int index) {
+        return entries.size() == 1 ? entries.getFirst() : entries.get(index);
     }
 
     private static List<Address> parseAddresses(String list, boolean allowBareIpv6) {

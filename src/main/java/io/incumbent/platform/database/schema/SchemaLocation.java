@@ -98,8 +98,7 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
 
     /** Fails if the user cannot create the schema. */
     void requireCreatePrivilege(Connection connection) throws SQLException, SetupException {
-        var mayCreate = "SELECT has_database_privilege(current_database(), 'CREATE')";
-        if (!isTrue(connection, mayCreate)) {
+        if (!isTrue(connection, "SELECT has_database_privilege(current_database(), 'CREATE')")) {
             throw new SetupException(Diagnosis.of(
                             "the schema does not exist, and the database user cannot create it.",
                             "Check the name, or have an administrator run `CREATE SCHEMA " + schema

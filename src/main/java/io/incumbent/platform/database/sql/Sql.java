@@ -97,10 +97,12 @@ public final class Sql {
             throws SQLException {
         return send(connection, request, statement -> {
             var results = collectResults(statement, listeners);
-            int wanted = results.size() - 1 - ignoredQueries; // Negative if the request has no such query.
             var rows = new ArrayList<T>();
-            while (wanted >= 0 && results.get(wanted).next()) {
-                rows.add(mapper.read(results.get(wanted)));
+            if (results.size() > ignoredQueries) {
+                var result = results.get(results.size() - 1 - ignoredQueries);
+                while (result.next()) {
+                    rows.add(mapper.read(result));
+                }
             }
             return rows;
         });
@@ -109,8 +111,8 @@ public final class Sql {
     /** Returns the result of each query in the round trip, after the listeners have read their rows. */
     private static List<ResultSet> collectResults(Statement executed, List<Listener> listeners) throws SQLException {
         var results = new ArrayList<ResultSet>();
-        // JDBC reports an update count of -1 both for a query and after the last result. There is always a first
-        // result, so here it means a query. Later, it means the end unless getMoreResults() has reported a query.
+        // The update count is -1 both for a query and after the last result. The first result always exists, so for
+        // it, -1 means a query. For every later result, getMoreResults() tells the two cases apart.
         boolean isQuery = executed.getUpdateCount() < 0;
         for (int position = 0; isQuery || executed.getUpdateCount() >= 0; position++) {
             if (isQuery) {

@@ -29,10 +29,10 @@ class OldestSnapshot {
             SqlStatement.load("webhook/maintenance.sql", "select_oldest_holder");
 
     /**
-     * The result of a check. A snapshot has stayed open since an earlier check if it holds back a transaction ID that
-     * is older than the {@code nextXid} of that check. The query reports this as {@code outlasted}.
+     * The result of a check. The next check passes {@code nextXid} to the query. If an older transaction ID is still
+     * held back, the snapshot has stayed open in between, and the query reports {@code outlasted}.
      *
-     * @param nextXid the next transaction ID when the oldest snapshot was first observed
+     * @param nextXid PostgreSQL's next transaction ID when the oldest snapshot was first observed
      * @param since when the oldest snapshot was first observed
      */
     private record Observation(Optional<String> nextXid, long since, long observedAt, String holder) {
