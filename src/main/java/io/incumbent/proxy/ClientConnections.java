@@ -22,8 +22,8 @@ import java.util.Set;
 final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     /**
-     * How long an unwanted connection must be idle before it is closed. Closing could fail a request that is on its
-     * way, but a busy client sends one sooner and is told to close in the response. Other proxies close sooner, too.
+     * How long a connection that should close must be idle first. Closing it could fail a request that is on its way.
+     * A busy client is never idle this long, and is told to close in a response. Other proxies close sooner, too.
      */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
@@ -104,7 +104,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns whether every connection must close after its next response. */
+    /** Returns whether each connection must close after its next response: in a shutdown, or if there are too many. */
     boolean isShedding() {
         return stopping || open.size() > limits.requests();
     }

@@ -43,7 +43,13 @@ final class ProxyServer {
     private final Exchanges exchanges;
     private final Drain drain;
 
-    /** How long the shutdown has waited so far. Later waits subtract this, so that the total stays limited. */
+    /**
+     * The total time that {@link #awaitOpenRequests} and {@link #awaitRerouting} may take during a shutdown. It is half
+     * of the wait timeout, so that the held requests still have time to reach the successor.
+     */
+    private final Duration shutdownBudget;
+
+    /** How much of the budget is used up. {@link #finishRequests} also subtracts this from its own limit. */
     private volatile Duration spentInShutdown = Duration.ZERO;
 
     private volatile OptionalLong shutdownAt = OptionalLong.empty();
@@ -59,6 +65,7 @@ final class ProxyServer {
             MeterRegistry registry) {
         var memory = new ProxyMemory(limits);
         this.settings = settings;
+        this.shutdownBudget = settings.waitTimeout().dividedBy(2);
         this.target = target;
         this.routes = routes;
         this.sent = new SentRequests(routes);
@@ -115,22 +122,19 @@ final class ProxyServer {
         }
     }
 
-    /**
-     * Runs the first phase of a {@link Drain}. During a shutdown, it takes at most half of the wait timeout, so that
-     * the held requests still have time to reach the successor.
-     */
+    /** Runs the first phase of a {@link Drain}. Only the part of it that falls within a shutdown uses the budget. */
     void awaitOpenRequests() throws InterruptedException {
         long start = System.nanoTime();
         var spent = spentInShutdown;
-        var allowance = settings.waitTimeout().dividedBy(2).minus(spent);
+        var remaining = shutdownBudget.minus(spent);
         await(
                 target.stopTimeout(),
                 () -> drain.shouldHold(start, System.nanoTime())
-                        || timeInShutdown(start).compareTo(allowance) > 0);
+                        || timeInShutdown(start).compareTo(remaining) > 0);
         spentInShutdown = spent.plus(timeInShutdown(start));
     }
 
-    /** Returns the time since the given moment or since the shutdown began, whichever is shorter. */
+    /** Returns how much of the time since the given moment has passed during the shutdown, or zero without one. */
     private Duration timeInShutdown(long since) {
         long now = System.nanoTime();
         var shutdown = shutdownAt;
@@ -154,13 +158,12 @@ final class ProxyServer {
 
     /**
      * Keeps forwarding for as long as new connections arrive. On a busy node, kube-proxy applies a change of the
-     * Service late, and a connection to a pod that is gone hangs until its timeout. This method and
-     * {@link #awaitOpenRequests} together take at most half of the wait timeout.
+     * Service late, and a connection to a pod that is gone hangs until its timeout.
      */
     void awaitRerouting() throws InterruptedException {
         long start = System.nanoTime();
         var spent = spentInShutdown;
-        await(settings.waitTimeout().dividedBy(2).minus(spent), () -> {
+        await(shutdownBudget.minus(spent), () -> {
             long now = System.nanoTime();
             return !connections.hasAcceptedWithin(QUIET_TIME, now) || hasNoLeader(now);
         });

@@ -30,7 +30,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     private static final int CHECKS_PER_TIMEOUT = 4;
 
-    /** {@link ServerConnections} ticks every 100 ms, so this spans the gap between two requests of a busy sender. */
+    /** {@link ServerConnections} ticks every 100 ms. One second spans the gap between a busy sender's requests. */
     private static final int IDLE_TICKS_BEFORE_CLOSE = 10;
 
     private static final long HTTP2_NO_ERROR = 0;
@@ -59,7 +59,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
     private int activeRequests;
     private boolean awaitingHeaders = true;
     private boolean http2;
-    private long lastActivityAt = System.nanoTime();
+    private long waitingSince = System.nanoTime(); // When the last request ended or the awaited headers began.
     private long unsentBytesAtLastCheck;
     private int stalledChecks;
     private int idleTicks;
@@ -100,7 +100,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
         // Bytes on an idle connection start a request, except with HTTP/2, where they can be control frames.
         if (activeRequests == 0 && !awaitingHeaders && !http2) {
             awaitingHeaders = true;
-            lastActivityAt = System.nanoTime();
+            waitingSince = System.nanoTime();
         }
         context.fireChannelRead(bytes);
     }
@@ -123,7 +123,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     private void onRequestEnded() {
         activeRequests--;
-        lastActivityAt = System.nanoTime();
+        waitingSince = System.nanoTime();
         if (closeAfterResponse) {
             close();
         }
@@ -163,9 +163,9 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void checkTimeouts() {
-        boolean timedOut = System.nanoTime() - lastActivityAt >= timeoutNanos;
-        boolean idleTooLong = activeRequests == 0 && timedOut && (awaitingHeaders || nearLimit.getAsBoolean());
-        if (idleTooLong || checkClientStalled()) {
+        boolean timedOut = System.nanoTime() - waitingSince >= timeoutNanos;
+        boolean waitedTooLong = activeRequests == 0 && timedOut && (awaitingHeaders || nearLimit.getAsBoolean());
+        if (waitedTooLong || checkClientStalled()) {
             var _ = channel.close();
         }
     }

@@ -2,6 +2,7 @@ package io.incumbent.election.eligibility;
 
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.eligibility.Eligibility.Source;
 import io.incumbent.election.work.WorkEvent;
 import io.incumbent.election.work.WorkRun;
 import io.incumbent.election.work.WorkTracker;
@@ -35,9 +36,9 @@ public final class ApplicationHealth {
 
     private boolean firstCheckDone;
 
-    // The numbers of the latest runs that were logged as starting slowly or late. Each is logged once per run.
-    private long slowRun;
-    private long lateRun;
+    // The numbers of the latest runs for which each of two warnings was logged, so that it appears once per run.
+    private long slowRun; // Still starting after SLOW_START.
+    private long lateRun; // Alive, but not ready after the start timeout.
 
     private Instant failingSince = Instant.now();
     private volatile LeadershipState.Application status =
@@ -49,7 +50,7 @@ public final class ApplicationHealth {
         this.settings = settings;
         work.apply(new WorkEvent.ChecksEnabled(settings.policy()));
         if (!settings.policy().checksProgram()) {
-            eligibility.reportQuietly(Eligibility.Source.APPLICATION, Optional.of(unhealthy()));
+            eligibility.reportQuietly(Source.APPLICATION, Optional.of(unhealthy()));
         }
     }
 
@@ -60,7 +61,7 @@ public final class ApplicationHealth {
         return known ? Optional.of(status) : Optional.empty();
     }
 
-    /** Performs one health check for the given run, and blocks until it has finished. */
+    /** Blocks to run the startup or liveness probe. If it passes and the run is not ready, readiness is probed. */
     public void check(long run) throws InterruptedException {
         var current = work.current().run();
         var kind = current.awaitsCheck() && settings.probes().containsKey(Kind.STARTUP) ? Kind.STARTUP : Kind.LIVENESS;
@@ -74,15 +75,14 @@ public final class ApplicationHealth {
 
     private Probe.Result runProbe(Kind kind, WorkRun current) throws InterruptedException {
         var probe = settings.probe(kind);
-        if (current.age().compareTo(probe.initialDelay()) < 0) {
-            if (kind != Kind.LIVENESS) {
-                return new Probe.Failed("the initial delay has not elapsed");
-            }
-            // Requests wait for the first passed check, so until then the liveness probe runs despite its initial
-            // delay. Failed checks do no harm in the meantime: only the start timeout can fail the program.
-            if (!current.awaitsCheck()) {
-                return Probe.PASSED;
-            }
+        boolean tooEarly = current.age().compareTo(probe.initialDelay()) < 0;
+        if (tooEarly && kind != Kind.LIVENESS) {
+            return new Probe.Failed("the initial delay has not elapsed");
+        }
+        // A liveness probe is skipped during its initial delay, unless the program has yet to pass its first check,
+        // because requests wait for that check. Until then, failures do no harm: only the start timeout can fail it.
+        if (tooEarly && !current.awaitsCheck()) {
+            return Probe.PASSED;
         }
         try {
             return probe.run();
@@ -156,9 +156,9 @@ public final class ApplicationHealth {
             LOG.warn("this instance is not eligible for election because "
                     + unhealthy().description());
         }
+        // A failed check disqualifies this instance as a successor even while the application still counts as healthy.
         Ineligibility reason = status.healthy() ? new Ineligibility.FailedHealthCheck() : unhealthy();
-        eligibility.report(
-                Eligibility.Source.APPLICATION, passed && status.healthy() ? Optional.empty() : Optional.of(reason));
+        eligibility.report(Source.APPLICATION, passed && status.healthy() ? Optional.empty() : Optional.of(reason));
     }
 
     private Ineligibility.Unhealthy unhealthy() {

@@ -167,6 +167,7 @@ final class HandoverExecutor {
         }
     }
 
+    /** Reports exactly one result. If that is {@code DrainOverdue}, another event follows once the work has stopped. */
     private void drain(TermWork termWork, boolean limited) {
         boolean succeeded = false;
         Optional<CompletionStage<?>> overdueStop = Optional.empty();
@@ -193,7 +194,7 @@ final class HandoverExecutor {
         });
     }
 
-    /** Announces the departure and writes the heartbeat in parallel, and reports when both have completed. */
+    /** Announces the departure and writes the final heartbeat in parallel, and reports when both have completed. */
     private void writeHeartbeat() {
         var written = new HandoverEvent.HeartbeatWritten();
         if (identity.isRegistered()) {

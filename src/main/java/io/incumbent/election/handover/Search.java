@@ -54,9 +54,8 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
         var alive = standbys.alive().stream().filter(isCandidate).toList();
         var confirmed = standbys.confirmed().stream().filter(isCandidate).max(order);
         if (confirmed.isEmpty()) {
-            return new Choice(
-                    Optional.empty(),
-                    alive.isEmpty() && request.successorTimeout().isEmpty());
+            boolean conclusive = alive.isEmpty() && request.successorTimeout().isEmpty();
+            return new Choice(Optional.empty(), conclusive);
         }
         var best = confirmed.get();
         boolean betterIsAlive = alive.stream().anyMatch(other -> order.compare(other, best) > 0);
@@ -65,7 +64,7 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     }
 
     private boolean isCandidate(String instance, Standbys standbys, StepDownRequest request, Duration renewInterval) {
-        // A failback must skip a standby whose work failed recently, and the poll that began it may have missed that.
+        // A failback skips a standby whose work failed recently. The poll that began it may have missed the failure.
         boolean backingOff =
                 request.isFailback() && standbys.rankOf(instance).failures().isBackingOff(renewInterval);
         boolean failedInSearch =

@@ -24,7 +24,6 @@ public final class GroupSnapshotQuery {
     /** The query returns a row for each instance, and at least one row. The other fields are the same in all rows. */
     record Row(Instant now, boolean primary, Optional<TermRow> term, Optional<InstanceRow> instance) {}
 
-    /** Which instances to read. */
     enum Instances {
         ALL,
         NOT_STALE,
@@ -102,13 +101,13 @@ public final class GroupSnapshotQuery {
     }
 
     private static Optional<RideThroughRow> readRideThrough(ResultSet row) throws SQLException {
-        var obstacle = Sql.optionalString(row, "ride_through_obstacle");
+        var obstacle = row.getString("ride_through_obstacle");
         // The column is NULL if the instance reports nothing, and an empty string if there is no obstacle.
-        if (obstacle.isEmpty()) {
+        if (obstacle == null) {
             return Optional.empty();
         }
         return Optional.of(new RideThroughRow(
-                obstacle.filter(text -> !text.isEmpty()),
+                Optional.of(obstacle).filter(text -> !text.isEmpty()),
                 Sql.optionalString(row, "ride_through_warning"),
                 Sql.optionalString(row, "ride_through_state")));
     }

@@ -2,10 +2,12 @@ package io.incumbent.election.status;
 
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
+import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.Pause;
+import io.incumbent.election.status.GroupStatus.RideThrough;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import java.time.Duration;
@@ -86,11 +88,11 @@ public final class StatusEvaluator {
                 verdict.problems());
     }
 
-    private Optional<GroupStatus.RideThrough> rideThrough(Leader current) {
+    private Optional<RideThrough> rideThrough(Leader current) {
         return evidence.snapshot()
                 .flatMap(snapshot -> snapshot.instance(current.instance()))
-                .flatMap(GroupSnapshot.InstanceRow::rideThrough)
-                .map(row -> new GroupStatus.RideThrough(
+                .flatMap(InstanceRow::rideThrough)
+                .map(row -> new RideThrough(
                         row.obstacle().isEmpty(),
                         row.obstacle().orElse(null),
                         row.warning().orElse(null),
@@ -134,7 +136,7 @@ public final class StatusEvaluator {
             standbys.storeErrors().ifPresent(findings::add);
         }
         rideThrough(current)
-                .map(GroupStatus.RideThrough::warning)
+                .map(RideThrough::warning)
                 .map(StatusEvaluator::unsafeRideThrough)
                 .ifPresent(findings::add);
         return findings;

@@ -36,7 +36,7 @@ public final class DiscardedInput {
         }
     }
 
-    /** Call this before the process may exit. It prints the line if data has arrived or a producer is running. */
+    /** Call this before the process may exit. It prints the line if data has arrived or a pipeline may send some. */
     public void flush() throws InterruptedException {
         if (watcher.isAlive() && (input.hasProducer() || input.hasData())) {
             printOnce();

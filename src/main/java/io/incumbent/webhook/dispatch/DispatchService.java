@@ -163,7 +163,7 @@ public class DispatchService {
                 maxInFlight,
                 source.rate().isPresent() ? source.rate() : defaults.rate(),
                 source.deliverySecrets()
-                        .map((List<String> secrets) -> StandardWebhooks.of(prefix + "delivery-secrets", secrets))
+                        .map(secrets -> StandardWebhooks.of(prefix + "delivery-secrets", secrets))
                         .or(defaults::signer),
                 source.authorization().or(defaults::authorization),
                 defaults.timeouts(),
@@ -182,7 +182,6 @@ public class DispatchService {
                 PREFIX + "drain-timeout", config.drainTimeout(), Duration.ZERO, Duration.ofSeconds(5));
     }
 
-    /** Returns whether any delivery target is configured. */
     public boolean hasTargets() {
         return !routes.isEmpty();
     }

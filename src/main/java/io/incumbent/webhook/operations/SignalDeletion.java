@@ -93,7 +93,7 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
         return id;
     }
 
-    /** Counts only signals changed before now, and returns that bound so that the deletion ignores later ones. */
+    /** Counts one page for a dry run. The result has a time bound, with which a deletion ignores later changes. */
     QueueOperations.Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
         return connections.withConnection(connection -> {
             var now = Sql.queryOne(connection, SELECT_CLOCK, row -> Sql.optionalInstant(row, "at")

@@ -39,7 +39,7 @@ final class Retention implements RetentionJob {
     /** The result if this instance is no longer the leader. It has no next ID, which ends the sweep. */
     private static final Batch EMPTY_FINAL_BATCH = new Batch(0, 0, Optional.empty());
 
-    private static final Duration MIN_PAUSE = Duration.ofMillis(20);
+    private static final Duration MIN_SLEEP = Duration.ofMillis(20);
 
     private static final SqlStatement DELETE_BATCH =
             SqlStatement.load("webhook/maintenance.sql", "delete_expired_signals");
@@ -99,8 +99,7 @@ final class Retention implements RetentionJob {
                 break; // The next sweep retries.
             }
             var batchTime = Duration.ofNanos(System.nanoTime() - startedAt);
-            var pause = Durations.max(MIN_PAUSE, batchTime);
-            if (afterId.isPresent() && stopCheck.awaitStop(pause)) {
+            if (afterId.isPresent() && stopCheck.awaitStop(Durations.max(MIN_SLEEP, batchTime))) {
                 break;
             }
         }

@@ -10,16 +10,16 @@ import java.util.List;
 /**
  * A transaction that sends or receives large bodies, which it does without holding the fence lock.
  *
- * <p>PostgreSQL does not show how much of a message has been transferred, so a slow link looks like a lost host. The
- * transaction therefore marks itself with an advisory lock that no other backend uses, and gets a longer limit for as
- * long as no statement waits for it.
+ * <p>Instances terminate transactions that stall. PostgreSQL does not show how much of a message has been transferred,
+ * so a slow link looks like a lost host. A transfer therefore takes a <em>marker lock</em>, an advisory lock that no
+ * other backend uses. {@link StallLimits} gives it a longer limit for as long as no statement waits for it.
  */
 public final class BodyTransfer {
 
     /** Allows about 30 MB on the slowest link that carries {@link #LARGE_BYTES} within the default fence limit. */
     private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(2);
 
-    /** Limits a download, which hexadecimal encoding makes twice as large as an upload, and any stalled transfer. */
+    /** The longer stall limit, and the timeout of a download. Hexadecimal encoding doubles the size of a download. */
     static final Duration LIMIT = Duration.ofMinutes(5);
 
     /** The size above which this class is used. Below it, the extra round trips would cost more than the transfer. */

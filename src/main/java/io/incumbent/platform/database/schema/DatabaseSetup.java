@@ -154,7 +154,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
                 return;
             }
             var problem = failure.get();
-            // A user is waiting for the result of `incumbent migrate`, so it retries only transient errors.
+            // Even a permanent problem is retried, except by `incumbent migrate`, because a user waits for its result.
             boolean isFatal = runMode == RunMode.MIGRATE && !problem.isTransient();
             boolean isLastAttempt = isPastDeadline() || isFatal;
             var message = isFatal ? problem.message().withoutRetry() : problem.message();

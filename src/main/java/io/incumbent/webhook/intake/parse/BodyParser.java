@@ -42,10 +42,7 @@ final class BodyParser {
 
     private final StrictJsonReader jsonReader = new StrictJsonReader();
 
-    /**
-     * Parses the body leniently, as JSON or as form data. Some providers send their JSON in the form field
-     * {@code payload}.
-     */
+    /** Parses the body leniently, as JSON or as form data. Some providers send JSON in the form field "payload". */
     RequestValues parseValues(IntakeRequest request) {
         var head = request.head();
         var body = request.body().bytes();
@@ -71,6 +68,7 @@ final class BodyParser {
             var content = secret.isPresent() ? verifyAndRedact(request, secret.get()) : body;
             return new ParsedBody(content, Optional.of(jsonReader.readDocument(content.bytes())));
         } catch (JsonSyntaxException e) {
+            // This cannot skip the verification, because a source with a secret in the body accepts only JSON.
             if (source.filter(Source::acceptsAnyBody).isPresent()) {
                 return new ParsedBody(body, Optional.empty());
             }

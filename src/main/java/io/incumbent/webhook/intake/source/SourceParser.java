@@ -46,19 +46,19 @@ final class SourceParser {
                 Stream.of("handshake-", "extra-handshake-")
                         .flatMap(prefix -> new HandshakeParser(settings, prefix, authentication).parse().stream())
                         .toList());
-        // Parsing is complete, so a configured setting that is still unread has no effect. Only a handshake condition
-        // reads verify-token. Any other unread setting belongs to another authentication scheme.
+        rejectUnusedSettings();
+        return source;
+    }
+
+    /** Call this after parsing, when a configured setting that is still unread has no effect. */
+    private void rejectUnusedSettings() {
+        // Only a handshake condition reads verify-token. Any other unread setting belongs to another scheme.
         var unread = settings.unread();
         if (unread.contains("verify-token")) {
             settings.rejectIfConfigured(
                     "verify-token", "no handshake condition contains {verify-token}. Remove the setting.");
         }
         unread.forEach(name -> settings.rejectIfConfigured(name, whyAuthenticationSettingsAreUnused()));
-        rejectUnusedTargetSettings();
-        return source;
-    }
-
-    private void rejectUnusedTargetSettings() {
         if (config.url().isEmpty()) {
             rejectTargetSetting("authorization", config.authorization().isPresent());
             rejectTargetSetting("delivery-secrets", config.deliverySecrets().isPresent());
@@ -95,7 +95,7 @@ final class SourceParser {
             settings.rejectIfConfigured(
                     "retries-may-differ", "the source has no event ID. Set id, or remove the setting.");
         }
-        // A provider's default for this flag describes its own event ID, so it is ignored if the user has set the ID.
+        // A provider's default for retries-may-differ describes its own event ID, so it is ignored if the user sets id.
         boolean flagApplies = settings.isConfigured("retries-may-differ") || !settings.isConfigured("id");
         boolean bodyMayDiffer =
                 hasEventId && flagApplies && settings.flag("retries-may-differ").orElse(false);

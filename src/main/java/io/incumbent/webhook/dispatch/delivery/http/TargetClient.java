@@ -97,7 +97,7 @@ public final class TargetClient {
         return connection.compose(pending -> sendOn(pending, request), onIoException(this::notConnected));
     }
 
-    /** Discards pooled connections until it gets a new one, because the target has probably closed all of them. */
+    /** Opens a connection for a resend. It discards pooled ones, because the target has probably closed them all. */
     private Future<PendingRequest> openNewConnection() {
         return connections.open().compose(pending -> {
             if (!pending.reused()) {
@@ -171,7 +171,7 @@ public final class TargetClient {
                 .timeout(request.timeout().toMillis(), TimeUnit.MILLISECONDS);
         var written = httpRequest.end(request.body());
         return response.transform(result -> {
-            // A target may respond without reading the whole request.
+            // A target may respond without reading the whole request. The connection cannot be reused then either.
             if (result.failed() || !written.succeeded()) {
                 httpRequest.connection().close();
             }
@@ -188,6 +188,6 @@ public final class TargetClient {
         }
         return responseStarted
                 ? Future.succeededFuture(new NoResponse(problem + ": " + FailureText.of(cause)))
-                : Future.failedFuture(new IOException(cause));
+                : Future.failedFuture(new IOException(cause)); // This failure lets sendOn decide whether to resend.
     }
 }
