@@ -68,6 +68,8 @@ final class ZonePatroniMember implements AutoCloseable {
                 Path.of(data + ".yaml"),
                 CONFIGURATION.formatted(zone, zone.address(), etcd.endpoints(), forward.port(), programs, data));
         var command = new ArrayList<>(zone.wrapper());
+        // Patroni hangs if it cannot enter its working directory, and its user may have no access to the checkout.
+        command.addAll(List.of("env", "--chdir=" + processes.directory()));
         command.addAll(PostgresDataDirectory.command(patroni, configuration.toString()));
         processes.start(command, Map.of(), log);
     }
