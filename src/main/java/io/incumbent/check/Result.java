@@ -20,7 +20,6 @@ public record Result(String name, Status status, String message, Optional<String
     private static final Pattern END_OF_SENTENCE = Pattern.compile("(?<=\\.) (?=[A-Z])");
     private static final String DEFAULT_FIX = "See docs/production-checklist.md.";
 
-    /** The outcome of a check. */
     public enum Status {
         OK,
         /** An instance would work, but with a risk or a limitation. */

@@ -41,7 +41,7 @@ public final class ProgramLoop {
 
     private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** How much longer than the lifecycle's own limit a caller waits. It covers {@link ProgramProcess#killAndWait}. */
+    /** The time for {@link ProgramProcess#killAndWait}, which a caller allows on top of the maximum stop time. */
     private static final Duration STOP_ALLOWANCE = Duration.ofSeconds(20);
 
     private final ProgramOptions options;
@@ -57,10 +57,7 @@ public final class ProgramLoop {
     private final ProgramLog log = new ProgramLog();
     private final Thread thread = Thread.ofPlatform().name("program").daemon().unstarted(this::run);
 
-    /**
-     * Whether this process is PID 1. When PID 1 exits, the kernel kills every process in its container, so the program
-     * cannot outlive a crash.
-     */
+    /** When PID 1 exits, the kernel kills every process in its container, including the program. */
     private final boolean isInitProcess = ProcessHandle.current().pid() == 1;
 
     /** Work that other threads have submitted to the loop's thread. */
@@ -70,7 +67,7 @@ public final class ProgramLoop {
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     /** Completes when all processes of the latest run are gone. The release of the term waits for it. */
-    private volatile CompletableFuture<Void> currentRun = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> runEnded = CompletableFuture.completedFuture(null);
 
     private volatile Optional<ProgramCommand.ExitAfterFailure> failureExit = Optional.empty();
 
@@ -105,7 +102,7 @@ public final class ProgramLoop {
     public void start() {
         state = lifecycle.initialState(ticker.nanos()); // The wait for a leader begins now.
         notifier.subscribe(loop::wake);
-        notifier.delayReleaseUntil(() -> currentRun);
+        notifier.delayReleaseUntil(() -> runEnded);
         new ProgramSignals(runner::signal).install();
         thread.start();
     }
@@ -151,7 +148,7 @@ public final class ProgramLoop {
         var gone = new CountDownLatch(1);
         submit(() -> {
             apply(new ProgramEvent.Requested(goal));
-            var _ = currentRun.thenRun(gone::countDown);
+            var _ = runEnded.thenRun(gone::countDown);
         });
         if (thread.getState() == Thread.State.NEW) {
             return; // The loop has not started, so no program is running, and it will see the request first.
@@ -188,7 +185,7 @@ public final class ProgramLoop {
         if (records.work().needsRestart()) {
             apply(new ProgramEvent.Unhealthy());
         }
-        apply(observe());
+        apply(observeLeadership());
         if (state.phase() instanceof ProgramState.Failed) {
             ProgramEvent.NoSuccessor.of(records.work(), leadership.state()).ifPresent(this::apply);
         }
@@ -221,13 +218,13 @@ public final class ProgramLoop {
         }
     }
 
-    private ProgramEvent observe() {
-        // A running program may act until the deadline that it is given, even if this process crashes. The deadline is
-        // therefore saved, so that a restarted process waits for it before releasing the term.
-        boolean mustPersist = !isInitProcess && !currentRun.isDone();
+    private ProgramEvent observeLeadership() {
+        // Unless this process is PID 1, a running program may outlive a crash and act until its deadline.
+        // recordAndGetState() saves that deadline, so that a restarted process waits for it before releasing the term.
+        boolean mustSaveDeadline = !isInitProcess && !runEnded.isDone();
         // Read the clock first, so that a pause between the two reads can only make the deadline earlier.
         long now = Kernel.now();
-        var snapshot = mustPersist ? leadership.recordAndGetState() : leadership.state();
+        var snapshot = mustSaveDeadline ? leadership.recordAndGetState() : leadership.state();
         var remaining = snapshot.trustedFor();
         var trust = snapshot.term().map(term -> new Trust(term, remaining, now + remaining.toNanos()));
         var otherLeader = snapshot.leader().filter(leader -> !leader.instance().equals(snapshot.instance()));
@@ -262,8 +259,8 @@ public final class ProgramLoop {
             case ProgramCommand.ReadRuns _ -> query(records.runs()::readRuns);
             case ProgramCommand.RecordResult(var term, var result) ->
                 query(() -> records.runs().recordResult(term, result));
-            case ProgramCommand.BlockRelease _ -> currentRun = new CompletableFuture<>();
-            case ProgramCommand.UnblockRelease _ -> currentRun.complete(null);
+            case ProgramCommand.BlockRelease _ -> runEnded = new CompletableFuture<>();
+            case ProgramCommand.UnblockRelease _ -> runEnded.complete(null);
             case ProgramCommand.Start(var trust) -> runner.start(trust, leadership.state());
             case ProgramCommand.ExtendDeadline(long until) ->
                 runner.current().ifPresent(it -> it.extendDeadline(until));

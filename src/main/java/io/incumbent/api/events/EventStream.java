@@ -14,10 +14,7 @@ import java.util.function.Function;
 /** The event stream of one client. All methods except {@link #eventLoop} must be called on its event loop. */
 final class EventStream {
 
-    /**
-     * The size limit of the write queue. It fits more than a day of events, so a full queue means that the client has
-     * stopped reading.
-     */
+    /** The write queue fits more than a day of events, so a full queue means that the client has stopped reading. */
     private static final int MAX_UNREAD_BYTES = 16 * 1024;
 
     private final HttpServerResponse response;

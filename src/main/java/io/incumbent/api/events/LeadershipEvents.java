@@ -47,9 +47,11 @@ class LeadershipEvents {
             return;
         }
         long number = previous.isEmpty() ? 1 : previous.getLast().number() + 1;
-        int dropped = Math.max(0, previous.size() + 1 - MAX_RECENT_EVENTS);
-        var updated = new ArrayList<>(previous.subList(dropped, previous.size()));
+        var updated = new ArrayList<>(previous);
         updated.add(new LeadershipEvent(number, state, Instant.now()));
+        if (updated.size() > MAX_RECENT_EVENTS) {
+            updated.removeFirst();
+        }
         recent = List.copyOf(updated);
         listeners.forEach(Runnable::run);
     }

@@ -17,6 +17,7 @@ import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jboss.logging.Logger.Level;
@@ -40,9 +41,9 @@ public class ErrorHandler {
         // Register this route first, so that its failure handler runs before the one that renders HTML.
         router.route().order(Integer.MIN_VALUE).failureHandler(this::handleFailure);
         // When no route matches, the router sets one of these statuses itself and does not call failure handlers.
-        router.errorHandler(400, this::handleFailure);
-        router.errorHandler(404, this::handleFailure);
-        router.errorHandler(405, this::handleFailure);
+        for (int status : List.of(400, 404, 405)) {
+            router.errorHandler(status, this::handleFailure);
+        }
     }
 
     private void handleFailure(RoutingContext context) {
@@ -84,10 +85,7 @@ public class ErrorHandler {
         return e.problem().toResponse();
     }
 
-    /**
-     * Maps a database failure to a 503 response. The transaction may have committed, so every endpoint must be safe to
-     * retry.
-     */
+    /** The transaction may have committed despite the 503 response, so every endpoint must be safe to retry. */
     @ServerExceptionMapper({DatabaseUnavailableException.class, SQLException.class, FenceException.class})
     public Response mapDatabaseFailure(Exception e) {
         // Sanitize the server's message, which may span several lines and quote client input.
@@ -103,9 +101,7 @@ public class ErrorHandler {
                 .toResponse();
     }
 
-    /**
-     * Maps pool exhaustion to a 503 response. Nothing is logged here, because the pool logs exhaustion and recovery.
-     */
+    /** Nothing is logged here, because the pool logs exhaustion and recovery. */
     @ServerExceptionMapper
     public Response mapPoolExhausted(PoolExhaustedException e) {
         var detail = "The request was not processed: " + e.getMessage()

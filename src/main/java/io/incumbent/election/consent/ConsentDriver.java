@@ -33,7 +33,7 @@ public final class ConsentDriver implements TransitionListener {
     private volatile ConsentState state;
     private Optional<Deadline> wakeAt = Optional.empty();
 
-    /** Whether a promise not to bid made this standby only probe the lease when its latest bid was due. */
+    /** Whether the latest bid was withheld because of a promise. In that case, the standby only probed the lease. */
     private boolean bidWithheld;
 
     private boolean leaseIsFree;
@@ -83,18 +83,18 @@ public final class ConsentDriver implements TransitionListener {
         if (before instanceof Role.Standby && role instanceof Role.Bidding) {
             bidWithheld = !mayBid();
         }
-        // A leader that has been replaced cannot take over yet, because it must step down before it can bid.
+        // This instance may still be in the leader role after being replaced. It cannot bid until it has stepped down.
         boolean couldLead = canTakeOver.getAsBoolean() && !(role instanceof Role.Leader);
         var context = new ConsentMachine.Context(role, couldLead, missesNotifications.getAsBoolean(), now);
         var result = machine.next(state, event, context);
         var reply = result.state().reply();
-        boolean isNewReply = reply.isPresent() && !reply.equals(state.reply());
+        boolean replyChanged = !reply.equals(state.reply());
         state = result.state();
         wakeAt = result.wakeAt();
         outlook.update(role, event, state.highestTerm(), now);
         result.calls().forEach(call -> calls.start(call, now));
         bidIfPromiseEnded(role, event);
-        if (isNewReply && reply.get() instanceof ConsentReply.Veto veto) {
+        if (replyChanged && reply.orElse(null) instanceof ConsentReply.Veto veto) {
             LOG.warn(LogMessage.of("the leader cannot renew its term, but this instance can write to PostgreSQL;"
                             + " vetoing the ride-through so that a standby takes over")
                     .with("leader", LogText.sanitizeValue(veto.bid().instance())));

@@ -31,21 +31,21 @@ public final class FailingLeader implements TransitionListener, PollListener {
 
     private final Eligibility eligibility;
     private final Timing timing;
-    private final boolean healthBackoff;
+    private final boolean backoffEnabled;
     private final Threads threads;
     private final Handover handover;
     private volatile boolean inProgress;
     private volatile boolean hasStandby;
 
     // Only the election thread uses the following fields.
-    private Optional<FailedTerm> attempted = Optional.empty();
+    private Optional<FailedTerm> lastAttempted = Optional.empty();
     private Deadline retryAt = new Deadline(0);
 
     public FailingLeader(
-            Eligibility eligibility, Timing timing, boolean healthBackoff, Threads threads, Handover handover) {
+            Eligibility eligibility, Timing timing, boolean backoffEnabled, Threads threads, Handover handover) {
         this.eligibility = eligibility;
         this.timing = timing;
-        this.healthBackoff = healthBackoff;
+        this.backoffEnabled = backoffEnabled;
         this.threads = threads;
         this.handover = handover;
     }
@@ -59,14 +59,14 @@ public final class FailingLeader implements TransitionListener, PollListener {
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
         var failed = eligibility.work().current().failedTerm();
-        var term = step.role().verifiedRecord(now).map(LeaderRecord::term);
-        if (failed.isEmpty() || !term.equals(failed.map(FailedTerm::term)) || inProgress) {
+        var ownTerm = step.role().verifiedRecord(now).map(LeaderRecord::term);
+        if (failed.isEmpty() || !ownTerm.equals(failed.map(FailedTerm::term)) || inProgress) {
             return;
         }
-        boolean isNewFailure = !failed.equals(attempted);
+        boolean isNewFailure = !failed.equals(lastAttempted);
         if (isNewFailure || (hasStandby && retryAt.hasPassed(now))) {
             inProgress = true;
-            attempted = failed;
+            lastAttempted = failed;
             retryAt = Deadline.after(timing.renewInterval(), now);
             // The handover must not run on the election thread.
             threads.schedule(Duration.ZERO, () -> handOver(failed.get(), isNewFailure));
@@ -75,8 +75,9 @@ public final class FailingLeader implements TransitionListener, PollListener {
 
     private void handOver(FailedTerm failed, boolean isNewFailure) {
         var work = eligibility.work().current();
-        // This backoff makes a standby ineligible. It does not apply to a program, which is checked only on the leader.
-        boolean backsOff = healthBackoff && failed.reason() == EndReason.UNHEALTHY && !work.checksProgram();
+        // After the handover, the health backoff keeps leadership from being handed back to this instance. It applies
+        // only to an application, because a program's health is checked only on the leader.
+        boolean backsOff = backoffEnabled && failed.reason() == EndReason.UNHEALTHY && !work.checksProgram();
         var problem = describe(failed, work);
         handover.stepDown(StepDownRequest.failing(failed.term(), failed.reason()), reply -> {
             inProgress = false;
@@ -84,7 +85,7 @@ public final class FailingLeader implements TransitionListener, PollListener {
                 LOG.warn(LogMessage.of("gave up leadership because " + problem + " on this instance")
                         .with("term", failed.term()));
                 if (backsOff) {
-                    startBackoff();
+                    startHealthBackoff();
                 }
             } else if (isNewFailure) {
                 eligibility.work().apply(new WorkEvent.HandoverRejected(failed));
@@ -102,7 +103,7 @@ public final class FailingLeader implements TransitionListener, PollListener {
         return repeated ? "the program keeps failing" : "the program has failed";
     }
 
-    private void startBackoff() {
+    private void startHealthBackoff() {
         eligibility.backoff().onUnhealthyHandover();
         eligibility.refreshBackoff(timing.renewInterval());
         var duration = eligibility.backoff().failures().backoff(timing.renewInterval());

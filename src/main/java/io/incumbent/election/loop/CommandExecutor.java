@@ -32,18 +32,18 @@ public final class CommandExecutor implements Consumer<Command> {
     private final Ticker ticker;
     private final ElectionStores stores;
     private final Optional<ConsentStore> consents;
-    private final ClaimPreparation preparation;
+    private final ClaimPreparation warmUp;
     private final Releases releases;
     private final Consumer<Event> inbox;
     private final Drain fencedWork;
-    private volatile @Nullable Bid lastPreparedBid;
+    private volatile @Nullable Bid lastWarmUpBid;
 
     public CommandExecutor(
             Timing timing,
             Ticker ticker,
             ElectionStores stores,
             Optional<ConsentStore> consents,
-            ClaimPreparation preparation,
+            ClaimPreparation warmUp,
             Releases releases,
             Consumer<Event> inbox,
             Drain fencedWork) {
@@ -51,7 +51,7 @@ public final class CommandExecutor implements Consumer<Command> {
         this.ticker = ticker;
         this.stores = stores;
         this.consents = consents;
-        this.preparation = preparation;
+        this.warmUp = warmUp;
         this.releases = releases;
         this.inbox = inbox;
         this.fencedWork = fencedWork;
@@ -66,8 +66,8 @@ public final class CommandExecutor implements Consumer<Command> {
             case Command.AcquireLease(var bid, var record, var timeout) ->
                 submit(CallKind.LEASE_GRANT, timeout, () -> stores.lease().acquire(bid, record, timeout), result -> {
                     var response = result.orElse(new LeaseResponse.Failed());
-                    if (record.isEmpty()) { // Without a term there is no record, so this was a bid, not a renewal.
-                        prepareClaimIfRenewalOverdue(bid, response);
+                    if (record.isEmpty()) { // Only an instance that has no term yet sends no leader record.
+                        warmUpIfRenewalOverdue(bid, response);
                     }
                     return new Event.LeaseResponded(bid, sentAt, response);
                 });
@@ -87,14 +87,14 @@ public final class CommandExecutor implements Consumer<Command> {
                         result -> new Event.LeaseRead(bid, result.orElse(ReadResponse.FAILED)));
             case Command.ClaimTerm claim -> {
                 // Open the read-back connection first, to avoid claiming a term that cannot be verified.
-                var prepare = Executors.callable(() -> stores.terms().prepareReadBack(claim.bid()), /* result= */ true);
+                var connect = Executors.callable(() -> stores.terms().prepareReadBack(claim.bid()), /* result= */ true);
                 var deadline = Deadline.after(claim.timeout(), sentAt);
                 stores.calls()
                         .submit(
                                 CallKind.READ_BACK,
                                 claim.timeout(),
-                                prepare,
-                                result -> claimIfPrepared(result.isPresent(), claim, deadline));
+                                connect,
+                                result -> claimIfConnected(result.isPresent(), claim, deadline));
             }
             case Command.RenewTerm(var bid, var term, var sinceExtension, var continuity, var timeout) ->
                 submitTermCall(bid, sentAt, timeout, () -> stores.terms().renew(bid, term, sinceExtension, continuity));
@@ -137,19 +137,19 @@ public final class CommandExecutor implements Consumer<Command> {
     }
 
     /** Warms up the claim statements, once per bid, if the leader is overdue and this instance may soon take over. */
-    private void prepareClaimIfRenewalOverdue(Bid rejectedBid, LeaseResponse response) {
+    private void warmUpIfRenewalOverdue(Bid rejectedBid, LeaseResponse response) {
         if (response instanceof LeaseResponse.Rejected rejected
                 && timing.isRenewalOverdue(rejected.remaining())
-                && !rejectedBid.equals(lastPreparedBid)) {
-            lastPreparedBid = rejectedBid;
-            preparation.start(_ -> {});
+                && !rejectedBid.equals(lastWarmUpBid)) {
+            lastWarmUpBid = rejectedBid;
+            warmUp.start(_ -> {});
         }
     }
 
-    private void claimIfPrepared(boolean prepared, Command.ClaimTerm command, Deadline deadline) {
+    private void claimIfConnected(boolean connected, Command.ClaimTerm command, Deadline deadline) {
         var bid = command.bid();
         long sentAt = ticker.nanos();
-        if (!prepared || deadline.hasPassed(sentAt)) {
+        if (!connected || deadline.hasPassed(sentAt)) {
             inbox.accept(new Event.TermResponded(bid, sentAt, new TermResponse.Failed()));
             return;
         }

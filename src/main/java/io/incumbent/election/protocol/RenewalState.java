@@ -3,8 +3,10 @@ package io.incumbent.election.protocol;
 import io.incumbent.platform.time.Deadline;
 
 /**
- * What a leader knows about its latest renewal of the <i>record</i> (the lease or the term) in one store. While a store
- * is failing, a leader that must yield sends it reads instead of renewals, to learn when it responds again.
+ * What a leader knows about its latest renewal of the <i>record</i> (the lease or the term) in one store.
+ *
+ * <p>A leader must <i>yield</i> (let a standby take over) once its validity period has ended, or after a veto. It then
+ * sends a failing store reads instead of renewals, to learn when the store responds again.
  */
 public sealed interface RenewalState {
 
@@ -45,11 +47,7 @@ public sealed interface RenewalState {
         return this instanceof Failed || this instanceof Yielding;
     }
 
-    /**
-     * Returns the state after a failed renewal.
-     *
-     * @param mustYield whether a standby should take over, because the validity period has ended or after a veto
-     */
+    /** Returns the state after a failed renewal. */
     default RenewalState afterFailure(boolean mustYield, Timing timing, long now) {
         return switch (this) {
             case Granted _, Failed _ -> new Failed();
@@ -58,6 +56,7 @@ public sealed interface RenewalState {
         };
     }
 
+    /** A successful read makes a failing renewal {@link Pending}, unless the leader must still wait for standbys. */
     default RenewalState afterRead(ReadResponse response, Timing timing, long now) {
         return switch (this) {
             case Granted _, Pending _ -> this;

@@ -85,13 +85,13 @@ public final class SessionSocket {
     }
 
     private void serve() throws IOException {
-        var nextCheck = Deadline.after(FILE_CHECK_INTERVAL, System.nanoTime());
+        var fileCheckAt = Deadline.after(FILE_CHECK_INTERVAL, System.nanoTime());
         while (!closing) {
             selector.select(
-                    this::onReady, nextCheck.remaining(System.nanoTime()).toMillis() + 1);
-            if (nextCheck.hasPassed(System.nanoTime())) {
-                listener.restore();
-                nextCheck = Deadline.after(FILE_CHECK_INTERVAL, System.nanoTime());
+                    this::onReady, fileCheckAt.remaining(System.nanoTime()).toMillis() + 1);
+            if (fileCheckAt.hasPassed(System.nanoTime())) {
+                listener.restore(); // Binds again if the path no longer leads to the socket.
+                fileCheckAt = Deadline.after(FILE_CHECK_INTERVAL, System.nanoTime());
             }
         }
     }
@@ -120,7 +120,7 @@ public final class SessionSocket {
         // Even a rejected connection is counted, because Client.close() always decrements the count.
         boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS;
         channel.configureBlocking(false);
-        if (isFull && !dropSilentClient()) {
+        if (isFull && !evictSilentClient()) {
             client.send(new Response.Rejected("this instance already has " + MAX_SESSIONS + " sessions").line());
             client.close();
             return;
@@ -130,7 +130,7 @@ public final class SessionSocket {
     }
 
     /** Makes room by closing the oldest connection that has sent no request, and returns whether there was one. */
-    private boolean dropSilentClient() {
+    private boolean evictSilentClient() {
         var oldest = selector.keys().stream()
                 .filter(SelectionKey::isValid)
                 .map(SelectionKey::attachment)

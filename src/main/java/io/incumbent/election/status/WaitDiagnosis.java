@@ -143,6 +143,10 @@ public final class WaitDiagnosis implements TransitionListener {
                 : new Rejection(Code.TERM, description + " has not expired yet", expiresAt);
     }
 
+    Optional<Pause> pause() {
+        return pause.get();
+    }
+
     public Optional<Wait> waitingFor(Role role, long now) {
         if (!joined && !(role instanceof Role.Stopped)) {
             return database.isReady()
@@ -150,34 +154,30 @@ public final class WaitDiagnosis implements TransitionListener {
                     : indefiniteWait(Code.DATABASE, database.status().publicMessage());
         }
         return switch (role) {
-            case Role.Leader leader -> leader.trustedUntil().hasPassed(now) ? waitForRenewal() : Optional.empty();
-            // While no leader can be elected, an instance keeps cycling through these three roles.
+            case Role.Leader leader -> leader.trustedUntil().hasPassed(now) ? renewalWait() : Optional.empty();
+            // These roles share one diagnosis, because an instance cycles through them while no leader can be elected.
             case Role.Standby _, Role.Candidate _, Role.SteppingDown _ ->
-                role.knownLeader(now).isPresent() ? Optional.empty() : waitForElection(role, now);
+                role.knownLeader(now).isPresent() ? Optional.empty() : electionWait(role, now);
             case Role.Stopped _ -> Optional.empty();
         };
     }
 
-    private Optional<Wait> waitForRenewal() {
+    private Optional<Wait> renewalWait() {
         var detail = "the leadership validity period has expired; this instance resumes"
                 + " as the leader once it has renewed both the lease and the term";
-        return waitForUnreachableStore().or(() -> indefiniteWait(Code.RENEWAL, detail));
+        return unavailableStoreWait().or(() -> indefiniteWait(Code.RENEWAL, detail));
     }
 
     /** Returns the first condition that applies. */
-    private Optional<Wait> waitForElection(Role role, long now) {
-        return waitWhilePaused()
-                .or(() -> waitAfterFailedVerification(role, now))
-                .or(this::waitForUnreachableStore)
-                .or(this::waitWhileIneligible)
-                .or(() -> waitAfterRejectedBid(now));
+    private Optional<Wait> electionWait(Role role, long now) {
+        return pauseWait()
+                .or(() -> failedVerificationWait(role, now))
+                .or(this::unavailableStoreWait)
+                .or(this::ineligibilityWait)
+                .or(() -> rejectedBidWait(now));
     }
 
-    Optional<Pause> pause() {
-        return pause.get();
-    }
-
-    private Optional<Wait> waitWhileIneligible() {
+    private Optional<Wait> ineligibilityWait() {
         return eligibility.forElection().flatMap(reason -> switch (reason) {
             case Ineligibility.Unhealthy _, Ineligibility.Detached _ ->
                 indefiniteWait(Code.APPLICATION, reason.description());
@@ -185,9 +185,9 @@ public final class WaitDiagnosis implements TransitionListener {
         });
     }
 
-    private Optional<Wait> waitWhilePaused() {
-        // The pause does not block the former leader. In maintenance mode, no other instance can be waiting after a
-        // promotion, so an instance that has this rejection is not waiting because of the pause.
+    private Optional<Wait> pauseWait() {
+        // Maintenance mode lets the former leader claim again after a promotion. Only that instance can have this
+        // rejection during a pause, and it is waiting because of the promotion, not because of the pause.
         if (hasCode(lastRejection, Code.PROMOTION)) {
             return Optional.empty();
         }
@@ -197,7 +197,7 @@ public final class WaitDiagnosis implements TransitionListener {
                 .flatMap(suffix -> indefiniteWait(Code.PAUSED, detail + suffix));
     }
 
-    private Optional<Wait> waitAfterFailedVerification(Role role, long now) {
+    private Optional<Wait> failedVerificationWait(Role role, long now) {
         if (!(role instanceof Role.Standby standby) || standby.failedVerifications() <= 0) {
             return Optional.empty();
         }
@@ -210,21 +210,21 @@ public final class WaitDiagnosis implements TransitionListener {
                 new Wait(Code.CANDIDACY, detail, Optional.of(standby.bidAt().remaining(now))));
     }
 
-    private Optional<Wait> waitForUnreachableStore() {
-        return waitIfUnreachable(Store.REDIS, Code.REDIS_UNREACHABLE, "Redis is not responding or is rejecting writes")
-                .or(this::waitForLock)
-                .or(() -> waitIfUnreachable(
+    private Optional<Wait> unavailableStoreWait() {
+        return outageWait(Store.REDIS, Code.REDIS_UNREACHABLE, "Redis is not responding or is rejecting writes")
+                .or(this::lockWait)
+                .or(() -> outageWait(
                         Store.POSTGRES,
                         Code.DATABASE_UNREACHABLE,
                         "PostgreSQL is not responding or is rejecting writes"))
-                .or(() -> waitIfUnreachable(
+                .or(() -> outageWait(
                         Store.READ_BACK,
                         Code.READ_BACK_UNREACHABLE,
                         "cannot open a new PostgreSQL connection to verify a term"));
     }
 
     /** Reports a blocking lock if calls to PostgreSQL fail, because timeouts caused by a lock look like an outage. */
-    private Optional<Wait> waitForLock() {
+    private Optional<Wait> lockWait() {
         boolean failing = Stream.of(Store.POSTGRES, Store.READ_BACK)
                 .flatMap(store -> storeStatus.apply(store).stream())
                 .anyMatch(status -> !status.reachable());
@@ -233,7 +233,7 @@ public final class WaitDiagnosis implements TransitionListener {
                 : Optional.empty();
     }
 
-    private Optional<Wait> waitIfUnreachable(Store store, Code code, String description) {
+    private Optional<Wait> outageWait(Store store, Code code, String description) {
         return storeStatus
                 .apply(store)
                 .filter(status -> !status.reachable())
@@ -241,7 +241,7 @@ public final class WaitDiagnosis implements TransitionListener {
                         indefiniteWait(code, description + " (" + status.code().orElse("no response") + ")"));
     }
 
-    private Optional<Wait> waitAfterRejectedBid(long now) {
+    private Optional<Wait> rejectedBidWait(long now) {
         var latest = lastRejection;
         if (termInherited && hasCode(latest, Code.LEASE)) {
             // The lease is held by another candidate, which is itself waiting because of the promotion.

@@ -42,6 +42,7 @@ public record ElectionSettings(
             InstanceHeartbeatConfig heartbeat,
             LeadershipLogConfig log) {
         int renewalsPerCheck = config.renewalsPerConsistencyCheck();
+        // The last argument of each rule is the example value for its error message.
         ConfigRules.requireAtLeast("incumbent.election.renewals-per-consistency-check", renewalsPerCheck, 1, 10);
         config.failbackDelay()
                 .ifPresent(delay -> ConfigRules.requireBetween(

@@ -13,6 +13,7 @@ import java.util.Optional;
  * the handover and the status only read the result. {@link WorkTransition} has the rules.
  *
  * @param asOf the time of the latest event
+ * @param health empty if the work has no health check
  * @param failedChecks the health checks that have failed in a row
  * @param failureCount how many failures and early exits this process has recorded
  * @param latestFailure the latest failure that counts against this instance, which an early exit does not
@@ -109,7 +110,7 @@ public record WorkMachine(
         return health.isPresent() && health.get().checksProgram();
     }
 
-    /** Returns whether the result of a health check that began during the given run still counts. */
+    /** Returns whether a health check from the given run counts. For a program, that run must still be active. */
     public boolean acceptsCheck(long runNumber) {
         return !checksProgram() || (runNumber == run.number() && run.reported().isActive());
     }
@@ -139,15 +140,15 @@ public record WorkMachine(
     /**
      * A failure, together with the facts about its run.
      *
-     * @param number counts the failures of this instance
+     * @param number the {@code failureCount} including this failure
      * @param quick whether the work failed within {@link WorkFailure#STABLE_RUN_TIME} of its start
      * @param readyFor how long the work had been ready
      */
     public record FailedRun(long number, WorkFailure failure, boolean quick, Duration readyFor) {
 
         /**
-         * Returns {@code readyFor}, or empty if the status must ignore this failure. An older client cannot announce a
-         * stop, so if it closes its session after a long run, it may have stopped on purpose.
+         * An older client cannot announce a stop, so if it closes its session after a long run, it may have stopped on
+         * purpose. Such a failure is stored without {@code readyFor}, which makes the status ignore it.
          */
         public Optional<Duration> storedReadyFor() {
             return failure.cause() == WorkFailure.Cause.CLOSED && !quick ? Optional.empty() : Optional.of(readyFor);

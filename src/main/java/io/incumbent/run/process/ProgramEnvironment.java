@@ -32,11 +32,11 @@ public record ProgramEnvironment(boolean passSettings, boolean portable) {
      */
     public Optional<String> translate(String variable) {
         if (portable && variable.startsWith("QUARKUS_")) {
-            return Optional.empty(); // The program's Quarkus variables have the prefix, so this one is Incumbent's.
+            return Optional.empty(); // The program's Quarkus variables are hidden, so this one is Incumbent's.
         }
-        var original =
-                portable && variable.startsWith(HIDDEN_PREFIX) ? variable.substring(HIDDEN_PREFIX.length()) : variable;
-        // A hidden Quarkus password belongs to the program, so that pattern is matched before the prefix is removed.
+        boolean hidden = portable && variable.startsWith(HIDDEN_PREFIX);
+        var original = hidden ? variable.substring(HIDDEN_PREFIX.length()) : variable;
+        // A hidden Quarkus password belongs to the program. Its prefix keeps it from matching the second pattern.
         boolean isSetting = SETTING.matcher(original).lookingAt()
                 || QUARKUS_PASSWORD.matcher(variable).lookingAt();
         return isSetting && !passSettings ? Optional.empty() : Optional.of(original);

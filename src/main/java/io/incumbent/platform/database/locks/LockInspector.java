@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Terminates the lock holders that have stalled, and reports a blocker that remains. It is not thread-safe. */
 public final class LockInspector {
 
-    /** How often to inspect while a transaction keeps its lock. This is often enough to see a claim waiting for it. */
+    /** The interval while a holder persists between inspections. It is short enough to see a claim that it blocks. */
     public static final Duration SHORT_INTERVAL = Duration.ofMillis(400);
 
     private static final Log LOG = Log.of(LockInspector.class);

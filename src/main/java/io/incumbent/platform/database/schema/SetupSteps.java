@@ -63,24 +63,28 @@ record SetupSteps(
         var version = readVersion(connection);
         var inspector = new LockInspector(identity.group(), StallLimits.forSchemaLock(stallLimit), ticker);
         var nextInspection = new Deadline(ticker.nanos());
-        boolean finished = false;
-        while (version.compatibility() == Compatibility.BEHIND && !finished) {
-            var attempt = shouldMigrate()
-                    ? tryToMigrate(connection, pending, pooled, lockTimeout)
-                    : new Attempt(/* finished= */ false, Optional.of(version.message()));
-            finished = attempt.finished();
-            var waitReason = attempt.waitReason();
-            if (waitReason.isPresent()) {
-                status.markWaiting(
-                        shouldMigrate() ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
-                        waitReason.get().toLogMessage());
-                if (shouldMigrate() && nextInspection.hasPassed(ticker.nanos())) {
-                    inspector.inspect(connection);
-                    nextInspection = Deadline.after(INSPECTION_INTERVAL, ticker.nanos());
+        boolean appliedAll = false;
+        while (version.compatibility() == Compatibility.BEHIND && !appliedAll) {
+            Optional<Diagnosis> waitReason;
+            if (shouldMigrate()) {
+                var attempt = tryToMigrate(connection, pending, pooled, lockTimeout);
+                appliedAll = attempt.appliedAll();
+                waitReason = attempt.lockHolder();
+                if (waitReason.isPresent()) {
+                    status.markWaiting(
+                            DatabaseState.ACQUIRING_LOCK, waitReason.get().toLogMessage());
+                    if (nextInspection.hasPassed(ticker.nanos())) {
+                        inspector.inspect(connection); // Terminates the lock holder if it has stalled.
+                        nextInspection = Deadline.after(INSPECTION_INTERVAL, ticker.nanos());
+                    }
                 }
-                if (!wait.await(pollDelay.delayAfter(1))) {
-                    return waitReason;
-                }
+            } else {
+                var outdated = version.message();
+                waitReason = Optional.of(outdated);
+                status.markWaiting(DatabaseState.CHECKING_SCHEMA, outdated.toLogMessage());
+            }
+            if (waitReason.isPresent() && !wait.await(pollDelay.delayAfter(1))) {
+                return waitReason;
             }
             version = readVersion(connection);
         }
@@ -104,10 +108,10 @@ record SetupSteps(
     }
 
     /**
-     * @param finished whether this attempt applied the last migration. Behind a pooler, each attempt applies only one.
-     * @param waitReason present if another process holds the schema lock or is responsible for migrating
+     * @param appliedAll whether this attempt applied the last migration. Behind a pooler, an attempt applies only one.
+     * @param lockHolder describes the other process that holds the schema lock, if there is one
      */
-    private record Attempt(boolean finished, Optional<Diagnosis> waitReason) {}
+    private record Attempt(boolean appliedAll, Optional<Diagnosis> lockHolder) {}
 
     private Attempt tryToMigrate(Connection connection, Migrations pending, boolean pooled, Duration lockTimeout)
             throws SQLException, SetupException {
@@ -116,15 +120,15 @@ record SetupSteps(
             SchemaLock.beginTransaction(connection, config, lockTimeout);
         }
         var lockHolder = SchemaLock.lockOrDescribeHolder(connection, identity.instance());
-        boolean finished = false;
+        boolean appliedAll = false;
         // Another instance may have migrated before this one acquired the lock.
         if (lockHolder.isEmpty() && readVersion(connection).compatibility() == Compatibility.BEHIND) {
-            finished = migrate(connection, pending);
+            appliedAll = migrate(connection, pending);
         }
         // Commits the transaction, if there is one. After an exception, closing the connection rolls it back.
         connection.setAutoCommit(true);
         SchemaLock.useSingleMessages(connection, false);
-        return new Attempt(finished, lockHolder);
+        return new Attempt(appliedAll, lockHolder);
     }
 
     private SchemaVersion readVersion(Connection connection) throws SQLException {
@@ -155,7 +159,8 @@ record SetupSteps(
         boolean isInstance = runMode != RunMode.MIGRATE;
         var location = SchemaLocation.read(connection, config);
         status.setSchema(location.schema());
-        // Without these newer settings, older installations may share a group name, each with its own Redis server.
+        // Older installations may share a group name, each with its own Redis server. To keep them working, the name is
+        // checked only if one of these newer settings is used.
         if (isInstance && (config.name().isPresent() || config.allowMultiple())) {
             location.requireGroupNotElsewhere(connection, identity.group());
         }

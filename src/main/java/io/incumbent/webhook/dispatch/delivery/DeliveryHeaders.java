@@ -1,6 +1,5 @@
 package io.incumbent.webhook.dispatch.delivery;
 
-import io.incumbent.election.Term;
 import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.signal.StoredHeaders;
@@ -53,7 +52,7 @@ record DeliveryHeaders(
         headers.put("Incumbent-Accepted-At", ISO_MILLIS.format(signal.receivedAt()));
         headers.put("Incumbent-Source", signal.source());
         putIfPrintable(headers, "Incumbent-Group", group);
-        signal.term().map(Term::number).ifPresent(term -> headers.put("Incumbent-Term", String.valueOf(term)));
+        signal.term().ifPresent(term -> headers.put("Incumbent-Term", String.valueOf(term.number())));
         putIfPrintable(headers, "Incumbent-Key", signal.key());
         signal.trace().ifPresent(trace -> {
             headers.put(TraceContext.TRACEPARENT, trace.traceparent());
@@ -72,7 +71,7 @@ record DeliveryHeaders(
 
     /** Returns the content type. Unconfigured sources accept only JSON, so their declared content type is ignored. */
     private static String contentType(ClaimedSignal signal) {
-        boolean sourceConfigured = signal.headers().isPresent();
+        boolean sourceConfigured = signal.headers().isPresent(); // Only configured sources store headers.
         if (!sourceConfigured) {
             return "application/json";
         }

@@ -26,15 +26,14 @@ record ClaimStatement(DispatchConfig config) {
     private static final SignalBody OMITTED = new SignalBody(new byte[0]);
 
     /**
-     * The result of a claim, or one row of it. A row has at most one signal, and repeats the other components.
+     * The result of a claim. Each row is first read as a result with at most one signal, and the rows are then merged.
      *
      * @param bodiesOmitted whether the bodies are empty placeholders, because {@link LargeBodies} must read them
      * @param takenOver the number of signals whose previous claim expired without an outcome
      * @param lag how long the oldest signal had been due
      * @param nextBodyBytes the body size of the first due signal that exceeded the size limit, if any
-     * @param foundOrphans whether due rows without a signal were found, in which case more signals may be due behind
-     *     them
-     * @param changedPauses the paused sources, if nothing was claimed because they differ from the expected ones
+     * @param foundOrphans whether due queue rows had no signal and were deleted. More signals may be due behind them.
+     * @param changedPauses the sources that are paused now, if the caller's list was stale and nothing was claimed
      */
     record Claimed(
             List<ClaimedSignal> signals,
@@ -44,7 +43,7 @@ record ClaimStatement(DispatchConfig config) {
             OptionalInt nextBodyBytes,
             boolean foundOrphans,
             Optional<PausedSources> changedPauses) {
-        /** Merges the result rows. The statement returns at least one row, even if nothing was claimed. */
+        /** The statement returns at least one row. Only the signals differ between rows. */
         static Claimed merge(List<Claimed> rows) {
             var first = rows.getFirst();
             var signals = rows.stream().flatMap(row -> row.signals.stream()).toList();
@@ -59,7 +58,10 @@ record ClaimStatement(DispatchConfig config) {
         }
     }
 
-    /** The request must already exclude the {@code paused} sources. The statement checks that they are unchanged. */
+    /**
+     * @param paused the sources that the request already excludes. The statement checks that this list is current.
+     * @param mark the low-water mark at which the scans start, if there is one
+     */
     FencedStatement<Claimed> build(
             String group,
             String owner,

@@ -27,7 +27,7 @@ interface VerificationKey {
      */
     boolean verifies(List<byte[]> content, List<String> signatures);
 
-    /** Returns whether this is a public key. Verification with a public key is far slower than computing an HMAC. */
+    /** Verification with a public key is far slower than computing an HMAC. */
     default boolean isPublic() {
         return false;
     }
