@@ -32,12 +32,13 @@ final class Upstream {
     private final HttpChannel channel;
     private final ChannelFuture connected;
     private final Set<Upstream> idle;
-    private final BooleanSupplier mayLeaveTimeWait;
+    private final boolean isLoopback;
+    private final BooleanSupplier tryTakeSparePort;
 
     /** Set between requests, and null while the connection is in use. */
     private @Nullable Deadline idleUntil;
 
-    private boolean mayBeSending; // A reset would discard the part of the request that the kernel has yet to send.
+    private boolean mayBeSending;
     private long receivedBeforeReuse;
 
     /**
@@ -59,8 +60,8 @@ final class Upstream {
         socket.config().setConnectTimeoutMillis(CONNECT_TIMEOUT_MILLIS);
         this.route = route;
         this.idle = idle;
-        this.mayLeaveTimeWait =
-                () -> route instanceof Route.Local && (host.isLoopbackAddress() || tryTakeSparePort.getAsBoolean());
+        this.isLoopback = host.isLoopbackAddress();
+        this.tryTakeSparePort = tryTakeSparePort;
         this.channel = new HttpChannel(socket, new HttpRequestEncoder(), memory, onChange);
         sizeBuffers.accept(channel.buffers());
         var _ = loop.register(socket);
@@ -123,9 +124,13 @@ final class Upstream {
         if (!isIdle()) {
             return route instanceof Route.Remote; // Tells the other proxy that this is not a half-close.
         }
+        if (mayBeSending) {
+            return false; // A reset would discard the part of the request that the kernel has yet to send.
+        }
         // A normal close leaves the local port in TIME_WAIT, so clients without keep-alive could use up all ports. A
-        // reset avoids that, but some applications log resets. The local application therefore gets one only if no
-        // spare port is left, and never on loopback, where Linux reuses ports.
-        return !mayBeSending && !mayLeaveTimeWait.getAsBoolean();
+        // reset avoids that, but some applications log resets. The connection to the local application is therefore
+        // closed normally if it is on loopback, where Linux reuses ports, or if a spare port is left.
+        boolean closesNormally = route instanceof Route.Local && (isLoopback || tryTakeSparePort.getAsBoolean());
+        return !closesNormally;
     }
 }

@@ -11,7 +11,7 @@ final class ProgramLog {
     // Operators set log levels by category, so these messages use the category of ProgramLoop.
     private static final Log LOG = Log.of(ProgramLoop.class);
 
-    /** False until the first start or delay. An undelayed first start directly follows the election's log line. */
+    /** An immediate first start is not logged, because the election has just logged that this is the leader. */
     private boolean logNextStart;
 
     void record(ProgramCommand command) {

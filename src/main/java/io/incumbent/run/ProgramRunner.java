@@ -2,7 +2,7 @@ package io.incumbent.run;
 
 import io.incumbent.election.LeadershipState;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.run.lifecycle.ProgramEvent;
+import io.incumbent.run.lifecycle.ProgramEvent.Exited;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.process.CommandLineException;
@@ -89,10 +89,10 @@ final class ProgramRunner {
     }
 
     /** Ends the current run, whose supervisor has exited. Blocks until all of its processes are gone. */
-    ProgramEvent.Exited collectExit() throws InterruptedException {
+    Exited collectExit() throws InterruptedException {
         var program = current.orElseThrow();
         int exitCode = program.killAndWait();
-        var exited = new ProgramEvent.Exited(
+        var exited = new Exited(
                 exitCode, program.wasKilledAtDeadline(), program.hasJobFinished(), program.wereLeftoversKilled());
         discardedInput.flush();
         current = Optional.empty();

@@ -51,15 +51,16 @@ class ConnectionLimits {
     private final AcceptLimit managementLimit;
     private final int managementPort;
     private final Duration headerTimeout;
-    private final long maxBytes = Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT;
+    private final long budgetBytes = Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT;
     private final MemoryBudget memoryBudget = new MemoryBudget(
-            maxBytes, channel -> limitFor(channel.localAddress()).evictForMemory(channel));
+            budgetBytes, channel -> limitFor(channel.localAddress()).evictForMemory(channel));
 
     ConnectionLimits(
             HttpConfig config,
             @ConfigProperty(name = "quarkus.http.port", defaultValue = "8080") int mainPort,
             @ConfigProperty(name = "quarkus.management.port", defaultValue = "9000") int managementPort,
             MeterRegistry registry) {
+        // The last three arguments of each check are the minimum, the maximum, and an example for the error message.
         ConfigRules.requireBetween("quarkus.http.port", mainPort, 0, MAX_PORT, 8080);
         ConfigRules.requireBetween("quarkus.management.port", managementPort, 0, MAX_PORT, 9000);
         if (mainPort == managementPort && mainPort != 0) {
@@ -77,7 +78,7 @@ class ConnectionLimits {
         this.managementPort = managementPort;
         this.mainLimit = new AcceptLimit(
                 "main",
-                Math.clamp(maxBytes / BYTES_PER_CONNECTION, 1, config.maxConnections()),
+                Math.clamp(budgetBytes / BYTES_PER_CONNECTION, 1, config.maxConnections()),
                 /* firstRequestTimeout= */ headerTimeout.dividedBy(10),
                 registry);
         this.managementLimit =

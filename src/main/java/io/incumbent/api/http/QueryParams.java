@@ -2,7 +2,7 @@ package io.incumbent.api.http;
 
 import static java.time.temporal.ChronoUnit.MICROS;
 
-import io.incumbent.election.history.LeadershipQueries;
+import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Durations;
@@ -201,7 +201,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
         return Optional.of(pattern.matcher(value)).filter(Matcher::matches);
     }
 
-    public LeadershipQueries.Filter historyFilter() {
-        return new LeadershipQueries.Filter(instance(), reason(), from(), to(), historyCursor());
+    public Filter historyFilter() {
+        return new Filter(instance(), reason(), from(), to(), historyCursor());
     }
 }

@@ -27,9 +27,10 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * Sends the Kubernetes API requests that the smoke tests need, using the service account of their pod.
  *
- * <p>This class does not use {@code ApiServer}, because that client needs the Vert.x instance that Quarkus creates, and
- * smoke tests run without Quarkus. Its error messages are also written for routing failures. The two clients share
- * {@link ServiceAccount}.
+ * <p>Requests throw {@link IOException} if a retry may succeed, and {@link SmokeTestFailure} if they are rejected.
+ *
+ * <p>{@code ApiServer} is not used, because it needs Quarkus's Vert.x instance, and smoke tests run without Quarkus.
+ * The error messages of {@code ApiServer} are also written for routing failures.
  */
 record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpConnector http) {
 
@@ -56,7 +57,6 @@ record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpCon
         }
     }
 
-    /** Returns a socket factory that trusts only the cluster's CA. */
     private static SSLSocketFactory socketFactoryTrusting(byte[] caCertificates)
             throws IOException, GeneralSecurityException {
         var cas =
@@ -81,11 +81,7 @@ record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpCon
         return ready;
     }
 
-    /**
-     * Returns the objects that match a label selector.
-     *
-     * @param group the path of the API group, such as {@code /apis/apps}
-     */
+    /** Returns the objects that match a label selector. The group is a path, such as {@code /apis/apps}. */
     List<JsonNode> list(String group, String resource, String selector) throws IOException, SmokeTestFailure {
         var path = group + "/v1/namespaces/" + namespace + "/" + resource;
         var response = send("GET", path + "?labelSelector=" + URLEncoder.encode(selector, UTF_8));

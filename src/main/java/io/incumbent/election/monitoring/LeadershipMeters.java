@@ -7,6 +7,7 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -28,7 +29,7 @@ final class LeadershipMeters {
         this.usesRedis = leaseStore == LeaseStoreType.REDIS;
         for (var store : usesRedis ? List.of("redis", "postgres") : List.of("postgres")) {
             // Register the counters, so that they are exported as zero before the first renewal.
-            List.of("granted", "refused", "unanswered").forEach(outcome -> countRenewals(store, outcome, 0));
+            List.of("granted", "refused", "unanswered").forEach(outcome -> renewals(store, outcome));
             Gauge.builder(
                             "incumbent.beat.last.granted.timestamp",
                             () -> lastGrantedSeconds.getOrDefault(store, Double.NaN))
@@ -60,18 +61,18 @@ final class LeadershipMeters {
             var store = usesRedis ? "redis" : "postgres";
             switch (response) {
                 case LeaseResponse.Granted _ when usesRedis -> recordGranted(store);
-                // Without Redis, lease and term share one label, so counting this grant would hide a failing term.
+                // Without Redis, the lease has the term's label "postgres", so its grants would hide a failing term.
                 case LeaseResponse.Granted _ -> {}
-                case LeaseResponse.Rejected _ -> countRenewals(store, "refused", 1);
-                case LeaseResponse.Failed _ -> countRenewals(store, "unanswered", 1);
+                case LeaseResponse.Rejected _ -> renewals(store, "refused").increment();
+                case LeaseResponse.Failed _ -> renewals(store, "unanswered").increment();
                 // This is a late response to the original lease request, so it does not count as a renewal.
                 case LeaseResponse.Reserved _ -> {}
             }
         } else if (event instanceof Event.TermResponded(var _, var _, var response)) {
             switch (response) {
                 case TermResponse.Granted _ -> recordGranted("postgres");
-                case TermResponse.Rejected _ -> countRenewals("postgres", "refused", 1);
-                case TermResponse.Failed _ -> countRenewals("postgres", "unanswered", 1);
+                case TermResponse.Rejected _ -> renewals("postgres", "refused").increment();
+                case TermResponse.Failed _ -> renewals("postgres", "unanswered").increment();
                 // This is a late response to the original claim, so it does not count as a renewal.
                 case TermResponse.Reserved _, TermResponse.Cordoned _ -> {}
                 // The leader either repeats the renewal immediately or steps down.
@@ -81,11 +82,11 @@ final class LeadershipMeters {
     }
 
     private void recordGranted(String store) {
-        countRenewals(store, "granted", 1);
+        renewals(store, "granted").increment();
         lastGrantedSeconds.put(store, System.currentTimeMillis() / 1e3);
     }
 
-    private void countRenewals(String store, String outcome, int amount) {
-        registry.counter("incumbent.beats", "store", store, "outcome", outcome).increment(amount);
+    private Counter renewals(String store, String outcome) {
+        return registry.counter("incumbent.beats", "store", store, "outcome", outcome);
     }
 }

@@ -30,7 +30,7 @@ final class ReadBackConnection {
 
     // Guarded by this. At most one connection is stored, and the caller that removes it must store or close it.
     private @Nullable Opened stored;
-    private long highestClosedBid;
+    private long highestClosedBid; // A login that completes after its bid was closed must not store its connection.
 
     /** An open connection, whose bid is null if it was opened in advance and is still unassigned. */
     private record Opened(

@@ -70,17 +70,17 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
     /**
      * Returns the time of the next bid: just after the lease expires, or after one renew interval if that is sooner.
      *
-     * <p>A bid before the expiry is only a poll, which is rejected while the lease is held. After a rejection, the rate
-     * limit delays the next bid. So that it cannot delay the bid at the expiry, the poll is sent at least two request
+     * <p>A bid before the expiry is only a poll, which is rejected while the lease is held. The rate limit then delays
+     * the next bid, which must not make the bid at the expiry late. The poll is therefore sent at least two request
      * intervals before the expiry, and is skipped if less time than that remains.
      */
     Deadline nextBid(Duration leaseRemaining, long now) {
         var remaining = Durations.min(leaseRemaining, Deadline.MAX_DELAY).plus(Timing.LEASE_RESOLUTION);
         var expiry = afterExpiry(remaining, now);
         var pollAt = nextRenewal(now);
-        var pollWindow = remaining.minus(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2));
-        boolean pollsFirst = !expiry.hasPassed(pollAt.nanos()) && pollWindow.isPositive();
-        var bidAt = pollsFirst ? pollAt.earlier(Deadline.after(pollWindow, now)) : expiry;
+        var timeLeftToPoll = remaining.minus(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2));
+        boolean skipsPoll = expiry.hasPassed(pollAt.nanos()) || !timeLeftToPoll.isPositive();
+        var bidAt = skipsPoll ? expiry : pollAt.earlier(Deadline.after(timeLeftToPoll, now));
         return bidAt.later(earliestNextRequest(now));
     }
 

@@ -19,10 +19,7 @@ public final class RuntimeDirectory {
 
     private static final Log LOG = Log.of(RuntimeDirectory.class);
 
-    /**
-     * Extra time added to the saved deadline, so that the file is written once per renewal instead of once per API
-     * response.
-     */
+    /** Added to the saved deadline, so that the file is written once per renewal instead of once per API response. */
     private static final Duration DEADLINE_PADDING = Duration.ofMillis(50);
 
     private final Callable<Optional<RestartFile>> opener;

@@ -8,7 +8,6 @@ import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.InstanceStatus.Role;
-import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,7 +66,7 @@ public final class Roles {
         return Leader.of(record.instance(), record.hostname(), record.term().number(), record.since());
     }
 
-    /** The leadership validity period ends no later than the leader's safety margin before the term expires. */
+    /** A leader stops acting before its term expires, by at least its safety margin. */
     private static boolean mayBeValid(TermRow term, GroupSnapshot snapshot) {
         var margin =
                 snapshot.instance(term.instance()).flatMap(InstanceRow::margin).orElse(Duration.ZERO);
@@ -108,7 +107,7 @@ public final class Roles {
         var age = heartbeatAge(row);
         boolean stale = age.compareTo(staleAfter) > 0;
         boolean showsError = role == Role.STORE_ERROR || (role == Role.NO_HEARTBEAT && keepsStoreError(row));
-        var storeError = showsError ? row.storeError() : Optional.<StoreError>empty();
+        var storeError = row.storeError().filter(_ -> showsError);
         var label = role == Role.STORE_ERROR
                 ? storeError.map(it -> it.storeName() + " error: " + it.code()).orElseThrow()
                 : role.label();
@@ -185,13 +184,12 @@ public final class Roles {
      * one was overdue. Without this rule, a crashed leader would briefly be listed as a standby.
      */
     private boolean stoppedWhileLeader(InstanceRow row) {
-        var ttl = row.ttl().orElse(Duration.ZERO);
-        var overdueAfter = row.renewInterval().map(Roles::overdueAfter).orElse(Duration.ZERO);
         var expiry = unreleasedTermOf(row).map(Roles::expiry).or(row::termExpiredAt);
         if (expiry.isEmpty()) {
             return false;
         }
-        var lastRenewal = expiry.get().minus(ttl);
+        var lastRenewal = expiry.get().minus(row.ttl().orElse(Duration.ZERO));
+        var overdueAfter = row.renewInterval().map(Roles::overdueAfter).orElse(Duration.ZERO);
         var overdueAt = lastRenewal.plus(overdueAfter);
         return overdueAt.isBefore(snapshot.now()) && overdueAt.isAfter(row.lastHeartbeat());
     }

@@ -45,16 +45,17 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
         try {
             return ElectionSettings.timing(config);
         } catch (ConfigurationException rejection) {
-            if (config.ttl().compareTo(MIN_TTL) >= 0 && config.ttl().compareTo(Timing.MAX_TTL) <= 0) {
-                return deriveOrExplain();
+            var ttl = config.ttl();
+            if (!ttl.isPositive() || ttl.compareTo(Timing.MAX_TTL) > 0) {
+                throw rejection;
             }
-            if (config.ttl().isPositive() && config.ttl().compareTo(MIN_TTL) < 0) {
+            if (ttl.compareTo(MIN_TTL) < 0) {
                 throw withAdvice(
                         rejection,
                         "Timings are derived only from an incumbent.election.ttl of 3s or more. For a shorter"
                                 + " TTL, set renew-interval, margin, call-timeout and drain-timeout to fit it");
             }
-            throw rejection;
+            return deriveOrExplain();
         }
     }
 
@@ -62,7 +63,7 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
         try {
             return derive();
         } catch (ConfigurationException rejection) {
-            // The advice below helps only if deriving all three settings works. Otherwise, this throws the real cause.
+            // Try again as if the user had set none of the three. If that throws too, their values are not the cause.
             new TimingDerivation(config, List.of()).derive();
             throw withAdvice(
                     rejection,
@@ -89,7 +90,7 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
         long limit = Math.min(PREFERRED_MILLIS, belowHalfOfValidity);
         if (ridesThrough()) {
             // The budget must cover one interval and two call timeouts. A derived timeout gets an equal share.
-            long budget = consentBudget(validityMillis);
+            long budget = rideThroughBudget(validityMillis);
             long share = isTimeoutFixed ? budget - 2 * config.callTimeout().toMillis() : budget / 3;
             limit = Math.min(limit, share);
         }
@@ -101,13 +102,13 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
     private Duration callTimeout(long validityMillis, Duration renewInterval) {
         long limit = renewInterval.toMillis();
         if (ridesThrough()) {
-            limit = Math.min(limit, (consentBudget(validityMillis) - renewInterval.toMillis()) / 2);
+            limit = Math.min(limit, (rideThroughBudget(validityMillis) - renewInterval.toMillis()) / 2);
         }
         return preferredOrLess(Math.max(limit, MIN_DERIVED_MILLIS));
     }
 
     /** Returns the highest {@code renew-interval + 2 * call-timeout} that a ride-through allows, in milliseconds. */
-    private static long consentBudget(long validityMillis) {
+    private static long rideThroughBudget(long validityMillis) {
         return (3 * validityMillis - 1) / 4; // Just below three quarters of the validity period.
     }
 

@@ -46,7 +46,7 @@ public record ProgramState(Phase phase, Goal goal) {
     /** Waiting for the restart backoff to end. */
     public record BackingOff(Term term, RecentFailures failures, Deadline startAt) implements Phase {}
 
-    /** The release of the term is blocked, and the next leadership snapshot decides whether the program starts. */
+    /** About to start. The release of the term has been blocked, and leadership must now be checked once more. */
     public record Starting(Term term, RecentFailures failures) implements Phase {}
 
     /**

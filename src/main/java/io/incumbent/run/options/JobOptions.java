@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param timeout how long the job may run, or empty for no limit
  * @param startDeadline how long the invocation tries to start the job, or empty for the default
  * @param expectEvery how often the job should succeed. Zero removes the recorded value, and empty keeps it.
+ * @param stdin whether the job inherits standard input
  */
 public record JobOptions(
         Duration window,

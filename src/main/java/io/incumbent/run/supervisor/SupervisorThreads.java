@@ -15,7 +15,7 @@ final class SupervisorThreads {
      */
     private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(400);
 
-    /** The flush counts waits of this length, so that a pause of the process cannot use up the whole timeout. */
+    /** The flush waits in steps of this length, so that a pause of this process uses up only one of them. */
     private static final Duration FLUSH_STEP = Duration.ofMillis(50);
 
     private final ExecutorService spawner = startWorker("spawner");
@@ -30,7 +30,7 @@ final class SupervisorThreads {
     private static ExecutorService startWorker(String name) {
         var threads = Thread.ofPlatform().name(name).daemon().factory();
         var worker = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
-        worker.prestartCoreThread();
+        worker.prestartCoreThread(); // Once the program runs, it may exhaust the limit on processes and threads.
         return worker;
     }
 

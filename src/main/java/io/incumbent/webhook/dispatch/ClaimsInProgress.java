@@ -46,7 +46,7 @@ final class ClaimsInProgress {
     private final Ticker ticker;
     private final Executor threads;
     private final Duration claimDuration;
-    private final Duration extendThreshold;
+    private final Duration minRemainingTime;
     private final ClaimSchedule schedule;
     private final OutcomeReporter reporter;
     private final OrderedCompletions orderedCompletions;
@@ -79,7 +79,7 @@ final class ClaimsInProgress {
         this.ticker = ticker;
         this.threads = threads;
         this.claimDuration = claimDuration;
-        this.extendThreshold = claimDuration.multipliedBy(2).dividedBy(3);
+        this.minRemainingTime = claimDuration.multipliedBy(2).dividedBy(3);
         this.schedule = schedule;
         this.reporter = new OutcomeReporter(
                 claims,
@@ -112,7 +112,7 @@ final class ClaimsInProgress {
     }
 
     private boolean isExpiring(DeliveryTask task, long now) {
-        return task.deadline().remaining(now).compareTo(extendThreshold) < 0;
+        return task.deadline().remaining(now).compareTo(minRemainingTime) < 0;
     }
 
     /** Passes a claimed signal to the handler, or requeues it if the dispatcher is paused. Does not block. */
@@ -121,8 +121,8 @@ final class ClaimsInProgress {
                 new DeliveryTask(signal, expiry, ticker, () -> !isPaused && eligibility.canSendInTerm(signal.term()));
         var earlier = activeDeliveries.get(signal.handle().signal());
         if (earlier != null && earlier.task().mayHaveBeenSent()) {
-            // The claim statement was delayed for so long that it took over this instance's own expired claim. The
-            // open request continues under the new claim.
+            // This instance is still delivering the signal under an earlier claim, which expired while the claim
+            // statement was delayed. The open request continues under the new claim, instead of being sent again.
             task.markSent();
             tasks.put(task.handle(), task);
             track(task, earlier.outcome());
@@ -162,7 +162,7 @@ final class ClaimsInProgress {
         }
         if (outcome instanceof Outcome.Completed completed
                 && task.signal().orderingKey().isPresent()) {
-            // The next claim statement records this completion, so make that claim due now.
+            // The completion of an ordered signal is recorded by the next claim statement, so make that claim due now.
             orderedCompletions.add(task, completed);
             schedule.wake();
             onScheduleChanged.run();

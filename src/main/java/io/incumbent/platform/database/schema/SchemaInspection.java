@@ -51,7 +51,8 @@ public record SchemaInspection(
         var location = SchemaLocation.read(connection, config);
         try {
             location.requireNoOtherInstallation(config);
-            // Installations that predate these two settings may reuse a group name with separate Redis servers.
+            // Older installations may share a group name, each with its own Redis server. They have set neither
+            // schema.name nor schema.allow-multiple, which were added later, so the check is skipped in that case.
             if (location.installed() && (config.name().isPresent() || config.allowMultiple())) {
                 location.requireGroupNotElsewhere(connection, identity.group());
             }

@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -94,9 +93,9 @@ public final class SqlStatement {
     }
 
     /**
-     * Returns a copy that PostgreSQL plans once for all values, as it then does for the rest of the transaction. Use it
-     * for a frequent query that finds its rows by index, if planning takes longer than running it. It must be
-     * completely bound.
+     * Returns a copy that PostgreSQL plans once for all values. This also affects later statements of the transaction.
+     * Use it for a frequent query that finds its rows by index, if planning takes longer than running it. Bind all
+     * parameters first.
      */
     public SqlStatement withGenericPlan() {
         return USE_GENERIC_PLANS.then(this);
@@ -129,8 +128,7 @@ public final class SqlStatement {
     }
 
     private Set<Option> optionsPlus(Set<Option> additional) {
-        var all = EnumSet.noneOf(Option.class);
-        all.addAll(options);
+        var all = new HashSet<>(options);
         all.addAll(additional);
         return all;
     }

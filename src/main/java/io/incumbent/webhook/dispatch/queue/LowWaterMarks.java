@@ -70,7 +70,7 @@ class LowWaterMarks {
 
     private boolean refreshing;
 
-    /** The earliest time passed to {@link #lowerTo} since the refresh began. The new mark must not be later. */
+    /** The earliest time passed to {@link #lowerTo} since the refresh began. It caps the mark that the scan finds. */
     private Instant pendingMarkCap = Instant.MAX;
 
     LowWaterMarks(ConnectionPool connections, InstanceIdentity identity, OldestSnapshot snapshot, Ticker ticker) {
@@ -99,7 +99,8 @@ class LowWaterMarks {
     synchronized void recordClaim(SourceSelection sources, int signals) {
         long now = ticker.nanos();
         var snapshotAge = snapshot.age();
-        claimedDuringSnapshot = snapshotAge.isPositive() ? claimedDuringSnapshot + signals : 0;
+        boolean snapshotIsOpen = snapshotAge.isPositive();
+        claimedDuringSnapshot = snapshotIsOpen ? claimedDuringSnapshot + signals : 0;
         boolean marksNeeded = claimedDuringSnapshot > NEGLIGIBLE_DEAD_ENTRIES;
         if (!marksNeeded) {
             marks.clear();
@@ -107,12 +108,13 @@ class LowWaterMarks {
 
         var current = Optional.ofNullable(marks.get(sources));
         boolean advanceDue = current.isEmpty() || current.get().nextAdvance().hasPassed(now);
-        boolean snapshotCheckDue = (signals > 0 || snapshotAge.isPositive()) && nextSnapshotCheck.hasPassed(now);
+        boolean snapshotCheckDue = (signals > 0 || snapshotIsOpen) && nextSnapshotCheck.hasPassed(now);
         boolean refreshDue = marksNeeded ? advanceDue : snapshotCheckDue;
         if (!refreshDue || refreshing) {
             return;
         }
         long lagMillis = lagMillis(snapshotAge);
+        // An empty value requests a full scan, either because one is due or because there is no mark yet.
         var scanFrom = current.filter(tracked -> !tracked.nextFullScan().hasPassed(now));
         nextSnapshotCheck = Deadline.after(SNAPSHOT_CHECK_INTERVAL, now);
         pendingMarkCap = Instant.MAX;
@@ -130,7 +132,6 @@ class LowWaterMarks {
         return Math.clamp(millis, MIN_LAG_MILLIS, MAX_LAG_MILLIS);
     }
 
-    /** Checks the age of the oldest snapshot, and then stores a new mark if marks are needed. */
     private void refresh(SourceSelection sources, boolean marksNeeded, Optional<TrackedMark> scanFrom, long lagMillis) {
         var found = Optional.<TrackedMark>empty();
         try {
@@ -155,13 +156,14 @@ class LowWaterMarks {
     private TrackedMark scanForMark(
             Connection connection, SourceSelection sources, Optional<TrackedMark> scanFrom, long lagMillis)
             throws SQLException {
+        var start = scanFrom.map(TrackedMark::mark);
         var query = SELECT_MARK
                 .with("group_name", group)
                 .with("lag_ms", lagMillis)
                 .with("sources", sources.names().toArray(String[]::new))
                 .with("inverted", sources.inverted())
-                .with("fresh_from", scanFrom.map(TrackedMark::mark).map(Mark::fresh))
-                .with("retries_from", scanFrom.map(TrackedMark::mark).map(Mark::retries));
+                .with("fresh_from", start.map(Mark::fresh))
+                .with("retries_from", start.map(Mark::retries));
 
         long startNanos = ticker.nanos();
         var mark = query.queryOne(connection, LowWaterMarks::readMark);

@@ -143,7 +143,10 @@ public class IntakePipeline implements Intake {
         return mustRetry ? Optional.of(new IntakeResult.Rejected(RejectReason.NOT_LEADER)) : Optional.empty();
     }
 
-    /** Returns whether this instance is the leader, or stands in for it during a handover. */
+    /**
+     * Returns whether this instance stores signals as the leader does. Load balancers apply a handover with a delay, so
+     * the former leader and its successor also store signals, instead of asking senders to retry.
+     */
     private boolean storesAllSignals() {
         return leadership.term().isPresent() || (standbyAsksForRetry && leadership.isHandingOver());
     }
@@ -151,13 +154,14 @@ public class IntakePipeline implements Intake {
     @Override
     public CompletionStage<IntakeResult> submit(IntakeRequest request, ResolvedSource source) {
         int bytes = request.body().bytes().length;
+        boolean isSmall = bytes <= MAX_INLINE_PARSE_BYTES;
         meters.recordBodySize(bytes);
         var ticket = admission.admit(bytes, flusher.retainedBytes(), buffered.covers(source));
-        if (ticket.isDone()) { // The request was not admitted.
+        if (ticket.isDone()) { // A request that is not admitted gets a ticket that already has its response.
             ticket.complete(new IntakeResult.Overloaded());
         } else if (source.isExpensiveToVerify()) {
-            queueVerification(request, source, ticket, bytes <= MAX_INLINE_PARSE_BYTES ? verifyQueue : parseQueue);
-        } else if (bytes <= MAX_INLINE_PARSE_BYTES) {
+            queueVerification(request, source, ticket, isSmall ? verifyQueue : parseQueue);
+        } else if (isSmall) {
             process(request, source, ticket);
         } else {
             parseQueue.add(() -> processUnlessTimedOut(request, source, ticket));
@@ -177,7 +181,7 @@ public class IntakePipeline implements Intake {
         });
     }
 
-    /** Skips a request that timed out in a queue, unless any instance may store it: its sender may never retry. */
+    /** Skips a request that timed out in a queue. If standbys may store it, its sender may not retry, so it is kept. */
     private void processUnlessTimedOut(IntakeRequest request, ResolvedSource source, Ticket ticket) {
         if (ticket.isDone() && !source.standbyMayStore()) {
             ticket.complete(new IntakeResult.Unavailable()); // The response has been sent; this frees the ticket.
@@ -203,19 +207,15 @@ public class IntakePipeline implements Intake {
     }
 
     private void queueSignal(NewSignal signal, IntakeRequest request, ResolvedSource source, Ticket ticket) {
-        // Some resends can be recognized only by their timing, so record when the request arrived and if it succeeded.
+        // Some resends are recognized only by when earlier requests arrived, and whether they got a success response.
         boolean mayBeResend = signal.key().resends().isPresent();
         if (mayBeResend) {
             var key = RequestTable.RequestKey.of(signal);
             var _ = request.successSent().thenRun(() -> confirmations.add(key));
         }
         if (buffered.covers(source)) {
-            buffered.add(
-                    ids.next(),
-                    signal,
-                    arrivalNanos(ticket),
-                    ticket,
-                    request.head().authenticated().get());
+            var authenticated = request.head().authenticated();
+            buffered.add(ids.next(), signal, arrivalNanos(ticket), ticket, authenticated.get());
         } else if (signal.standbyMayStore() || storesAllSignals()) {
             var row = mayBeResend
                     ? new SignalRow(

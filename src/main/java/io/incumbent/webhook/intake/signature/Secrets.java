@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * Validates configured secrets and converts them to keys. The methods throw {@link ConfigurationException} if a secret
- * is malformed. The message never reveals a secret.
+ * is malformed. The message refers to it by the {@code name} parameter, and never reveals a secret.
  */
 public final class Secrets {
 
@@ -25,21 +25,17 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /**
-     * Validates secrets that are used verbatim, either for comparison or as signing keys.
-     *
-     * @param key the configuration key to report in an error
-     */
-    public static List<String> validate(String key, List<String> secrets) {
+    /** Validates secrets that are used verbatim, either for comparison or as signing keys. */
+    public static List<String> validate(String name, List<String> secrets) {
         var requirements =
                 "enter the secret exactly as the webhook provider displays it (at least " + MIN_LENGTH + " characters)";
         if (secrets.isEmpty()) {
-            throw new ConfigurationException(key + " is empty: " + requirements);
+            throw new ConfigurationException(name + " is empty: " + requirements);
         }
         for (int i = 0; i < secrets.size(); i++) {
             var stripped = secrets.get(i).strip();
             if (stripped.length() < MIN_LENGTH || !stripped.equals(secrets.get(i))) {
-                throw new ConfigurationException(key + ", secret " + (i + 1) + " of " + secrets.size() + ": "
+                throw new ConfigurationException(name + ", secret " + (i + 1) + " of " + secrets.size() + ": "
                         + requirements + ", without leading or trailing whitespace");
             }
         }
@@ -78,8 +74,7 @@ public final class Secrets {
     }
 
     private static String withoutVersion(String secret) {
-        return secret.startsWith(StandardWebhooks.VERSION_PREFIX)
-                ? secret.substring(StandardWebhooks.VERSION_PREFIX.length())
-                : secret;
+        var prefix = StandardWebhooks.VERSION_PREFIX;
+        return secret.startsWith(prefix) ? secret.substring(prefix.length()) : secret;
     }
 }

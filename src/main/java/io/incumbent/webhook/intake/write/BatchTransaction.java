@@ -61,8 +61,8 @@ class BatchTransaction {
         var filtered = resends.apply(connection, rows);
         var outcomes = insertExceptResends(connection, rows, filtered.duplicates(), term);
 
-        // A duplicate can have arrived before the request that stored its signal. The signal then gets the earlier
-        // time. This applies both to resends and to the duplicates that the insert has found.
+        // A duplicate can have arrived before the request that stored its signal, which then gets the earlier time.
+        // The filter has found these times for resends. Add those of the duplicates that the insert has found.
         var arrivals = new ArrayList<>(filtered.earlierArrivals());
         for (int i = 0; i < rows.size(); i++) {
             if (outcomes.get(i) instanceof Stored.SameBody(var id)) {
@@ -73,7 +73,7 @@ class BatchTransaction {
 
         if (delay.isPositive()) {
             if (SignalRow.areLarge(batch)) {
-                // Large batches run with a longer time limit, which must end before reordering locks queue rows.
+                // A large batch has a longer time limit. Give it up now, because the next step locks queue rows.
                 BodyTransfer.finish(connection);
             }
             order.delayAndReorder(connection, rows, delay, earliestArrival(rows, arrivals));
