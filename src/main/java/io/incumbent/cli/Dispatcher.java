@@ -158,8 +158,8 @@ final class Dispatcher {
             return switch (LocalInstance.probeHealth()) {
                 case HEALTHY -> new Action.Exit(ExitCode.SUCCESS);
                 case UNHEALTHY -> new Action.Exit(ExitCode.FAILURE);
-                case OBSERVER -> checkHealthInDatabase(/* observerResponds= */ true);
-                case NOTHING_OF_THIS_GROUP -> checkHealthInDatabase(/* observerResponds= */ false);
+                case OBSERVER -> checkWithoutProbes(/* observerResponds= */ true);
+                case NOTHING_OF_THIS_GROUP -> checkWithoutProbes(/* observerResponds= */ false);
             };
         } catch (IOException | RuntimeException e) {
             return new Action.Exit(ExitCode.FAILURE); // The configuration is invalid.
@@ -167,10 +167,10 @@ final class Dispatcher {
     }
 
     /**
-     * Handles the case that no instance of the group serves health probes. If an instance is configured, it may be
-     * {@code incumbent run}, whose health only PostgreSQL shows. Otherwise, only an observer counts as healthy.
+     * Checks the health if no instance of the group serves health probes. A configured instance may be
+     * {@code incumbent run}, whose health only PostgreSQL shows. If none is configured, an observer must respond.
      */
-    private static Action checkHealthInDatabase(boolean observerResponds) {
+    private static Action checkWithoutProbes(boolean observerResponds) {
         return LocalInstance.hasInstanceSettings()
                 ? new Action.QueryHealth(observerResponds)
                 : new Action.Exit(observerResponds ? ExitCode.SUCCESS : ExitCode.FAILURE);

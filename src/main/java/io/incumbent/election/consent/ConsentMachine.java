@@ -32,8 +32,10 @@ record ConsentMachine(Timing timing) {
     /** A call to a store, whose result comes back as an event. */
     sealed interface Call {}
 
+    /** Reads the mailbox in Redis, which holds the leader's request and the replies. Also writes the reply, if any. */
     record ReadMailbox(Optional<ConsentReply> reply) implements Call {}
 
+    /** Tests whether this instance can commit to PostgreSQL. A long enough {@link CommitStreak} justifies a veto. */
     record TestTakeover() implements Call {}
 
     /** The new state, the calls to start, and when the next step is due even without an event. */
@@ -52,7 +54,7 @@ record ConsentMachine(Timing timing) {
         boolean hasNewReply = !state.reply().equals(before.reply());
         if (hasNewReply || mayBeReleased || Deadline.isDue(nextRead(state, context), now)) {
             // While a request is open, every read also writes the reply again, because Redis may have lost it.
-            calls.add(new ReadMailbox(state.open(now).isPresent() ? state.reply() : Optional.empty()));
+            calls.add(new ReadMailbox(state.openRequest(now).isPresent() ? state.reply() : Optional.empty()));
             state = state.withReads(state.reads().afterRead(hasNewReply, now));
         }
         if (Deadline.isDue(nextTest(state, context), now)) {
@@ -73,7 +75,7 @@ record ConsentMachine(Timing timing) {
         // lose a term that was only claimed, and the leader of a lower term then continues and needs consent.
         var ownTerm =
                 context.role() instanceof Role.Leader leader ? leader.record().term() : Term.NONE;
-        var state = before.withReads(before.reads().after(event, now)).withHighestTerm(ownTerm);
+        var state = before.withReads(before.reads().after(event, now)).withTermSeen(ownTerm);
         return switch (event) {
             case Event.RequestRead(var mailbox) when mailbox.isPresent() -> onMailbox(state, mailbox.get(), context);
             case Event.TakeoverTested(long sentAt, var result) -> onTakeoverTested(state, sentAt, result, now);
@@ -81,7 +83,7 @@ record ConsentMachine(Timing timing) {
             when response == ReadResponse.FAILED ->
                 state.withCommits(state.commits().broken());
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
-                state.withHighestTerm(rejected.highestTerm());
+                state.withTermSeen(rejected.highestTerm());
             case Event.StoresAgreed(var term) -> state.withAgreedTerm(term);
             case Event _ -> state;
         };
@@ -101,12 +103,13 @@ record ConsentMachine(Timing timing) {
                 .filter(it -> !it.bid().instance().equals(context.role().bid().instance()))
                 .filter(it -> !state.highestTerm().isGreaterThan(it.term()));
         boolean isNewRequest = request.isPresent() && (previous.isEmpty() || isNewer(request.get(), previous.get()));
-        if (!isNewRequest) {
+        if (!isNewRequest) { // Keep the previous request, and only record whether it is still open.
             boolean open = request.isPresent();
             return state.withReceived(state.received().map(it -> new Received(it.request(), it.firstReadAt(), open)));
         }
+        // Takeover tests from an earlier outage must not count toward a veto.
         boolean sameOutage = previous.filter(request.get()::isSameOutageAs).isPresent();
-        return state.withHighestTerm(request.get().term())
+        return state.withTermSeen(request.get().term())
                 .withReceived(Optional.of(new Received(request.get(), context.now(), /* open= */ true)))
                 .withCommits(sameOutage ? state.commits() : state.commits().broken());
     }
@@ -127,7 +130,7 @@ record ConsentMachine(Timing timing) {
      * end an earlier promise, and is withdrawn if this instance can no longer take over.
      */
     private ConsentState decideReply(ConsentState state, Context context) {
-        var received = state.open(context.now());
+        var received = state.openRequest(context.now());
         if (received.isEmpty()) {
             return state;
         }
@@ -144,7 +147,7 @@ record ConsentMachine(Timing timing) {
                 .withPromise(Optional.of(state.promisedUntil().map(until::later).orElse(until)));
     }
 
-    /** A leader with a lower term than the request has been replaced. It cannot renew, so it may consent. */
+    /** A competitor must not consent. A leader whose term is below the request's cannot renew, so it is not one. */
     private static boolean competesWith(Role role, ConsentRequest request) {
         return switch (role) {
             case Role.Candidate _ -> true;
@@ -159,11 +162,11 @@ record ConsentMachine(Timing timing) {
         if (context.role().verifiedRecord(now).isPresent()) {
             return Optional.empty();
         }
-        return state.reads().dueAt(state.current(now).isPresent(), context.missesNotifications(), now);
+        return state.reads().dueAt(state.recentRequest(now).isPresent(), context.missesNotifications(), now);
     }
 
     private static Optional<Deadline> nextTest(ConsentState state, Context context) {
-        boolean shouldTest = state.open(context.now()).isPresent()
+        boolean shouldTest = state.openRequest(context.now()).isPresent()
                 && context.canTakeOver()
                 && !state.reads().databaseFailing();
         return shouldTest ? Optional.of(state.commits().nextTestAt()) : Optional.empty();

@@ -45,16 +45,16 @@ record ConsentState(
     }
 
     /** Returns the latest request, unless it is too old to matter. */
-    Optional<Received> current(long now) {
+    Optional<Received> recentRequest(long now) {
         return received.filter(it -> !it.expiresAt().hasPassed(now));
     }
 
-    /** Returns the current request if Redis still had it at the latest read. */
-    Optional<Received> open(long now) {
-        return current(now).filter(Received::open);
+    /** Returns the recent request if Redis still had it at the latest read. */
+    Optional<Received> openRequest(long now) {
+        return recentRequest(now).filter(Received::open);
     }
 
-    ConsentState withHighestTerm(Term term) {
+    ConsentState withTermSeen(Term term) {
         return term.isGreaterThan(highestTerm)
                 ? new ConsentState(term, received, reply, promisedUntil, commits, reads)
                 : this;

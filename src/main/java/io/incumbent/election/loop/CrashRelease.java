@@ -26,7 +26,7 @@ public final class CrashRelease implements PeriodicTask {
 
     private static final Log LOG = Log.of(CrashRelease.class);
 
-    /** Each store may get ten requests per second. Even with a short renew interval, most remain for the election. */
+    /** An instance may send each store ten requests per second. This leaves most of them for the election. */
     private static final Duration MIN_RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final Timing timing;

@@ -32,7 +32,6 @@ public final class StoreCheck implements PeriodicTask {
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
     interface Attempt {
-
         /** Returns immediately. The callback receives the error code, or empty if the check has passed. */
         void start(Consumer<Optional<String>> callback);
     }
@@ -59,11 +58,7 @@ public final class StoreCheck implements PeriodicTask {
         this.dueAt = Deadline.after(interval.dividedBy(2), now);
     }
 
-    /**
-     * Creates the checks for the lease and for the term.
-     *
-     * @param locked whether a transaction that this instance cannot end holds a lock that it needs
-     */
+    /** @param locked whether a transaction that this instance cannot end holds a lock that this instance needs */
     public static List<StoreCheck> ofBothStores(
             ElectionStores stores,
             LeaseStoreType leaseStore,
@@ -74,13 +69,13 @@ public final class StoreCheck implements PeriodicTask {
         // A check is a login and a request, and an election allows one call timeout for each.
         var timeout = timing.callTimeout().multipliedBy(2);
         var calls = stores.calls();
-        Attempt lease = result ->
-                calls.check(CallKind.LEASE, timeout, () -> stores.lease().checkAccess(timeout), result);
-        Attempt term = result -> {
+        Attempt lease = callback ->
+                calls.check(CallKind.LEASE, timeout, () -> stores.lease().checkAccess(timeout), callback);
+        Attempt term = callback -> {
             if (locked.getAsBoolean()) {
-                result.accept(Optional.of("locked"));
+                callback.accept(Optional.of("locked"));
             } else {
-                calls.check(CallKind.READ_BACK, timeout, stores.terms()::checkAccess, result);
+                calls.check(CallKind.READ_BACK, timeout, stores.terms()::checkAccess, callback);
             }
         };
         return List.of(

@@ -7,6 +7,7 @@ import io.incumbent.election.protocol.Role.Verifying;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Locale;
 import org.jboss.logging.Logger.Level;
@@ -23,7 +24,7 @@ final class UnverifiedTermLog {
         this.level = level;
         this.meters = meters;
         for (var cause : Cause.values()) {
-            count(cause, 0);
+            counter(cause); // Exports the metric before the first failure.
         }
     }
 
@@ -45,7 +46,7 @@ final class UnverifiedTermLog {
     void recordAbandoned(Candidate role, Event event, long elapsedMillis) {
         if (role instanceof Verifying verifying) { // In the other phases, no term has been granted yet.
             var cause = cause(verifying, event);
-            count(cause, 1);
+            counter(cause).increment();
             LOG.log(
                     level,
                     LogMessage.of("<<<<< leadership not verified")
@@ -78,9 +79,9 @@ final class UnverifiedTermLog {
         };
     }
 
-    private void count(Cause cause, int amount) {
-        meters.counter("incumbent.leadership.unverified", "cause", cause.name().toLowerCase(Locale.ROOT))
-                .increment(amount);
+    private Counter counter(Cause cause) {
+        return meters.counter(
+                "incumbent.leadership.unverified", "cause", cause.name().toLowerCase(Locale.ROOT));
     }
 
     private static String format(LeaderRecord record) {

@@ -23,8 +23,9 @@ import java.util.Optional;
 
 /**
  * Runs the {@link LockInspector} on every instance. A transaction of a lost host keeps its locks and could delay the
- * failover, so it must be terminated before the host's term expires. The {@link #timeBudget} for that has to cover one
- * inspection interval, to notice the transaction, and then the limit for which the transaction may stall.
+ * failover, so it must be terminated before the host's term expires. The {@link #timeBudget} for that has two parts:
+ * one inspection {@link #interval}, to notice the transaction, and the time for which the transaction may stall. That
+ * time is the <em>fence limit</em> for a fenced transaction, and the {@link #writeLimit} for an unfenced write.
  */
 @Singleton
 public final class LockWatch {

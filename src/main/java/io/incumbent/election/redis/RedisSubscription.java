@@ -30,10 +30,6 @@ public final class RedisSubscription implements NotificationSubscription {
     private static final Log LOG = Log.of(RedisSubscription.class);
     private static final Duration MAX_RETRY_INTERVAL = Duration.ofSeconds(1);
 
-    // The positions of the fields in a pub/sub message, which consists of its type, channel, and payload.
-    private static final int PUSH_TYPE_INDEX = 0;
-    private static final int PUSH_PAYLOAD_INDEX = 2;
-
     private final Redis redis;
     private final RedisKeys keys;
     private final RedisRecordLog log;
@@ -121,18 +117,16 @@ public final class RedisSubscription implements NotificationSubscription {
             interrupted = closed.get(); // The connection may have ended before this reply was handled.
         }
 
-        /**
-         * Handles a message that Redis pushes to the subscription. Empty messages are ignored, because they are
-         * keepalives that the leader publishes with each renewal.
-         */
+        /** Ignores empty messages, which are keepalives that the leader publishes with each renewal. */
         private void onPush(Response push) {
             // A rejected SUBSCRIBE is reported only through this handler.
             if (push.getDelegate() instanceof Throwable error) {
                 onFailure(error);
-            } else if (push.size() == 3
-                    && push.get(PUSH_TYPE_INDEX).toString().equals("message")
-                    && !push.get(PUSH_PAYLOAD_INDEX).toString().isEmpty()) {
-                dispatcher.onMessage(push.get(PUSH_PAYLOAD_INDEX).toString());
+            } else if (push.size() == 3 && push.get(0).toString().equals("message")) {
+                var payload = push.get(2).toString(); // A pub/sub message consists of its type, channel and payload.
+                if (!payload.isEmpty()) {
+                    dispatcher.onMessage(payload);
+                }
             }
         }
 

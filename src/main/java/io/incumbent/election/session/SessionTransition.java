@@ -53,6 +53,7 @@ final class SessionTransition {
             case SessionEvent.ClosedByClient(long id) -> onClosedByClient(id);
             case SessionEvent.Dropped(long id) -> sessions.remove(id);
             case SessionEvent.DrainRequested _ -> drain(StopLimit.ENFORCED);
+            // A failback does not change the limit of a stop that has already begun.
             case SessionEvent.FailbackRequested _ -> drain(isRunning() ? StopLimit.WAIVED : stopLimit);
             case SessionEvent.Resumed _ -> draining = false;
         }
@@ -221,7 +222,8 @@ final class SessionTransition {
         boolean beginsStop = stopping && !active.isStopping();
         var stopTimeoutAt = beginsStop ? startStopTimeout() : active.stopTimeoutAt();
         var deadline = nextDeadline(active);
-        // The response reflects a shortened validity period. The grant does not, because the client may not read it.
+        // If the validity period now ends before the deadline, the response reports the earlier time. The grant keeps
+        // the later one, because the client may never read the response.
         var validFor =
                 holds(term) ? deadline.earlier(held.orElseThrow().validUntil()).remaining(now) : Duration.ZERO;
         boolean sendsStop = stopTimeoutAt.isPresent();
@@ -273,20 +275,23 @@ final class SessionTransition {
             case Grant.Active _ -> {} // The work continues, or is already being stopped.
             case Grant.Paused(var term, long owner)
             when holds(term) -> {
-                if (!isReady(owner)) {
+                if (!isReady(owner)) { // No other session may resume under this term.
                     spend(term, sessions.containsKey(owner) ? Ending.UNRESPONSIVE : Ending.DISCONNECTED);
                 }
             }
             case Grant.Spent spent when holds(spent.term()) -> {} // endSpentTerm() ends it.
-            // If a term is held, no session has it yet. Give it up if the last ready session left during the bid.
-            case Grant.None _, Grant.Paused _, Grant.Spent _ -> {
-                if (held.isPresent() && !isAnyReady()) {
-                    spend(held.get().term(), Ending.UNRESPONSIVE);
-                }
-            }
+            case Grant.None _, Grant.Paused _, Grant.Spent _ -> spendNewTermIfNoneReady();
         }
     }
 
+    /** Gives up a held term that has not been granted yet, if the last ready session left during the bid. */
+    private void spendNewTermIfNoneReady() {
+        if (held.isPresent() && !isAnyReady()) {
+            spend(held.get().term(), Ending.UNRESPONSIVE);
+        }
+    }
+
+    /** Marks a term as one under which no session may ever work again, so that {@link #endSpentTerm} ends it. */
     private void spend(Term term, Ending cause) {
         grant = new Grant.Spent(term, cause, new Deadline(now));
     }
@@ -294,7 +299,7 @@ final class SessionTransition {
     /** Asks the election to end a spent term. The request is repeated once per period, because a handover can fail. */
     private void endSpentTerm() {
         if (grant instanceof Grant.Spent spent && !holds(spent.term())) {
-            updateGrant(); // The spent term has ended, but a later one may already be held and lack a session.
+            spendNewTermIfNoneReady(); // The spent term has ended, but a later one may already be held.
         }
         if (grant instanceof Grant.Spent(var term, var cause, var endAt) && holds(term) && endAt.hasPassed(now)) {
             commands.add(new SessionCommand.EndTerm(term, cause));

@@ -29,16 +29,18 @@ record FailureHistory(WorkSnapshot snapshot) {
             if (isEarlyExit(failure)) {
                 continue;
             }
-            boolean mayFollowLongRun = failure.readyFor().isEmpty() && !failure.quick();
+            // The ready time is missing if the client may have stopped on purpose, or if an earlier release recorded
+            // the failure. Such a failure counts only if it was quick.
+            boolean inconclusive = failure.readyFor().isEmpty() && !failure.quick();
             boolean isLatest = streak.isEmpty();
             boolean recovered =
                     isLatest ? hasRecoveredFromLatest(failure) : wasReadySince(failure, WorkFailure.RESET_TIME);
-            if (mayFollowLongRun || recovered) {
+            if (inconclusive || recovered) {
                 break;
             }
             streak.add(failure);
             if (readyFor(failure).compareTo(WorkFailure.RESET_TIME) >= 0) {
-                break; // The long run before this failure has ended the previous streak.
+                break; // This failure followed a long run, so it is the first of the streak.
             }
         }
         return streak;
@@ -77,6 +79,7 @@ record FailureHistory(WorkSnapshot snapshot) {
             return holder.get().ledFor(); // The leader reports no work at all.
         }
         // A leader of an earlier release may report that the work is stable, but not for how long it has been ready.
+        // The recorded ready time then stays below that of a stable run.
         if (snapshot.stableAt().isPresent() && failure.readyAfterward().compareTo(WorkFailure.STABLE_RUN_TIME) < 0) {
             return Duration.between(failure.failedAt(), snapshot.stableAt().get());
         }

@@ -109,7 +109,7 @@ final class ClusterClient implements PooledClient {
 
     /** Switches to the seed node, unless another request has found a working node in the meantime. */
     private synchronized void onSeedFound(String seed) {
-        switchToNode(searching ? seed : currentNode);
+        switchToNode(searching ? seed : currentNode); // Either way, this cleans up the clients of the search.
     }
 
     private Future<@Nullable Response> send(Request request, int redirectsLeft) {
@@ -119,7 +119,7 @@ final class ClusterClient implements PooledClient {
                 return Future.failedFuture(error);
             }
             if (redirectsLeft == 0) {
-                // Hide the MOVED or ASK error, for which RedisFailure advises the cluster client that is already used.
+                // For a MOVED or ASK error, RedisFailure would advise using the cluster client, so replace the error.
                 return Future.failedFuture(
                         new ConnectException("the cluster keeps redirecting to %s:%s, which may be down"
                                 .formatted(redirect.group("host"), redirect.group("port"))));

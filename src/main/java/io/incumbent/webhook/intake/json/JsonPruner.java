@@ -15,7 +15,7 @@ public final class JsonPruner {
         void visit(int index, int depth, boolean structural);
     }
 
-    /** Content at this depth can include containers, whose brackets are kept and use the reader's last level. */
+    /** An emptied container keeps its brackets, which the reader counts as one more level than the kept content. */
     private static final int MAX_KEPT_DEPTH = StrictJsonReader.MAX_DEPTH - 1;
 
     private JsonPruner() {}

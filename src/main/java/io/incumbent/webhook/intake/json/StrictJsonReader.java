@@ -149,9 +149,7 @@ public final class StrictJsonReader {
         return LogText.excerpt(JACKSON_LOCATION.matcher(message).replaceAll("$1"));
     }
 
-    /**
-     * Decodes a body for Jackson. A byte order mark becomes a space, because RFC 8259, section 8.1, allows ignoring it.
-     */
+    /** Decodes a body for Jackson. A byte order mark becomes a space, as RFC 8259, section 8.1, allows ignoring it. */
     public static CharBuffer decode(byte[] body) throws JsonSyntaxException {
         var text = CharBuffer.allocate(body.length);
         decodeInto(text, body);

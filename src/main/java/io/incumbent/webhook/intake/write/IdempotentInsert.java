@@ -149,7 +149,7 @@ public class IdempotentInsert {
                         SQLSTATE_SERIALIZATION_FAILURE);
             }
             var uses = bodyKeys.findAndLock(connection, remaining);
-            buildInsert(remaining, uses, /* preferGenericPlan= */ false)
+            buildInsert(remaining, uses, /* plainInsert= */ false)
                     .run(connection, term)
                     .forEach(row -> outcomes.put(row.id(), new Stored.Inserted(row.id())));
             outcomes.putAll(findExisting(connection, excludeIds(remaining, outcomes.keySet()), uses));
@@ -169,10 +169,10 @@ public class IdempotentInsert {
      * @param batch rows that {@linkplain SignalRow#allowsPlainInsert allow a plain insert}
      */
     FencedStatement<NewRow> insertNewStatement(List<SignalRow> batch) {
-        return buildInsert(batch, Map.of(), /* preferGenericPlan= */ true);
+        return buildInsert(batch, Map.of(), /* plainInsert= */ true);
     }
 
-    private FencedStatement<NewRow> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean preferGenericPlan) {
+    private FencedStatement<NewRow> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean plainInsert) {
         boolean ordered =
                 rows.stream().anyMatch(row -> row.signal().orderingKey().isPresent());
         // If the batch has no body keys, the uses are sent as empty arrays and default to 0.
@@ -194,8 +194,8 @@ public class IdempotentInsert {
                         // statement starts with a short Parse message instead.
                         return bound.uncached();
                     }
-                    // Without ordering keys and body keys, the insert scans no table, so one plan suits all batches.
-                    return preferGenericPlan && !ordered ? bound.withGenericPlan() : bound;
+                    // A plain insert without ordering keys scans no table, so one plan suits all batches.
+                    return plainInsert && !ordered ? bound.withGenericPlan() : bound;
                 },
                 _ -> result -> new NewRow(result.getObject(1, UUID.class), result.getBoolean(2)));
     }
