@@ -39,7 +39,7 @@ final class UpgradeVerdict {
         record Failed(String reason) implements Result {}
     }
 
-    /** A period in which the term and the incarnations, which are keyed by pod UID, must stay the same. */
+    /** The stable time in progress. It starts over if the term or an incarnation, keyed by pod UID, changes. */
     private record Window(long term, Map<String, String> incarnations, Deadline end) {}
 
     UpgradeVerdict(Duration stableTime, NewVersionFailures failures, Ticker ticker) {
@@ -54,14 +54,15 @@ final class UpgradeVerdict {
         if (describedFailures.size() >= FAILURE_LIMIT) {
             return new Result.Failed("the new version keeps failing: " + String.join("; ", describedFailures));
         }
-        // A failure need not end a term. It then shows only in the instances' counters, without a description.
-        boolean failing = failures.anyReplicaHasFailed() && replicas.stream().anyMatch(Replica::reportsFailingWork);
-        if (failing && failures.reportedCount() >= FAILURE_LIMIT) {
+        // A failure that does not end a term has no description, and shows only in the instances' counters.
+        boolean unrecovered =
+                failures.anyReplicaHasFailed() && replicas.stream().anyMatch(Replica::reportsFailingWork);
+        if (unrecovered && failures.reportedCount() >= FAILURE_LIMIT) {
             return new Result.Failed("the new version keeps failing. Run 'incumbent status' to see the causes.");
         }
         var leader = replicas.stream().filter(Replica::isWorking).findFirst();
         if (leader.isPresent()) {
-            return judgeLeader(leader.get(), failing, polledAt);
+            return judgeLeader(leader.get(), unrecovered, polledAt);
         }
         if (rolloutComplete && replicas.stream().allMatch(this::isStandbyOfAnotherRelease)) {
             return judgeStandbys(replicas, historyError, polledAt);
@@ -75,12 +76,11 @@ final class UpgradeVerdict {
                 && !failures.runsNewVersion(replica.leaderInstance());
     }
 
-    private Result judgeLeader(Replica leader, boolean failing, long polledAt) {
-        var stableAt = recordHealthyPoll(List.of(leader));
-        if (!stableAt.hasPassed(polledAt)) {
+    private Result judgeLeader(Replica leader, boolean unrecovered, long polledAt) {
+        if (!startOrContinueWindow(List.of(leader)).hasPassed(polledAt)) {
             return notStableYet();
         }
-        if (failing) {
+        if (unrecovered) {
             return new Result.Pending("the new version has not recovered from its failures yet" + latestFailure());
         }
         return new Result.Passed("the new version has been the leader for %s without failing (pod %s, term %s)"
@@ -88,8 +88,7 @@ final class UpgradeVerdict {
     }
 
     private Result judgeStandbys(List<Replica> standbys, Optional<String> historyError, long polledAt) {
-        var stableAt = recordHealthyPoll(standbys);
-        if (!stableAt.hasPassed(polledAt)) {
+        if (!startOrContinueWindow(standbys).hasPassed(polledAt)) {
             return notStableYet();
         }
         if (historyError.isPresent()) {
@@ -104,11 +103,8 @@ final class UpgradeVerdict {
                 + ". Their work was not tested, because the leader " + leader + " is in another release.");
     }
 
-    /**
-     * Records a poll that found the replicas healthy, and returns the end of their window. A new window starts if the
-     * term or an incarnation has changed.
-     */
-    private Deadline recordHealthyPoll(List<Replica> replicas) {
+    /** Records a poll that found the replicas healthy, and returns the end of their window. */
+    private Deadline startOrContinueWindow(List<Replica> replicas) {
         long term = replicas.getFirst().leaderTerm();
         var incarnations = replicas.stream()
                 .collect(Collectors.toMap(replica -> replica.pod().uid(), Replica::incarnation));
@@ -128,7 +124,7 @@ final class UpgradeVerdict {
 
     /** Keeps waiting, unless the new pods have been failing for too long. */
     private Result judgeWithoutWork(List<Replica> replicas) {
-        // Discard the window, unless one of its pods did not respond or is between runs and may thus still be healthy.
+        // A pod that did not respond or is between runs may still be healthy. The window survives only with such a pod.
         window = window.filter(open -> replicas.stream()
                 .filter(replica -> !replica.responded() || replica.isBetweenRuns())
                 .anyMatch(

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides whether this instance may bid, and whether a leader may hand over to it. The second question is the stricter
- * one, because a handover ends the term of a leader that could have continued.
+ * one, because a handover ends the term of a leader that could have continued. Every {@link Ineligibility} therefore
+ * prevents a handover to this instance, but only those that are {@link ForElection} prevent a bid.
  *
  * <p>Failed work does not make an instance ineligible, but ranks it last. Programs, sessions and health checks all
  * report their failures to {@link #work}. This class is thread-safe.
@@ -136,24 +137,23 @@ public final class Eligibility {
      * other instances see the change. An instance that has become electable also bids, in case there is no leader.
      */
     public void report(Source source, Optional<Ineligibility> reason) {
-        put(source, reason).ifPresent(inbox);
+        replaceReason(source, reason).ifPresent(inbox);
     }
 
     /** Like {@link #report}, for a reason that the next write to this instance's row publishes anyway. */
     public void reportQuietly(Source source, Optional<Ineligibility> reason) {
-        var _ = put(source, reason);
+        var _ = replaceReason(source, reason);
     }
 
-    /** Replaces the reason, and returns the event that the election loop needs, if any. */
-    private synchronized Optional<Event> put(Source source, Optional<Ineligibility> reason) {
+    /** Returns the event with which to wake the election loop, or empty if the change does not concern it. */
+    private synchronized Optional<Event> replaceReason(Source source, Optional<Ineligibility> reason) {
         var before = reasons;
         var after = new EnumMap<Source, Ineligibility>(Source.class);
         after.putAll(before);
         after.compute(source, (_, _) -> reason.orElse(null));
         reasons = after;
-        boolean candidacyChanged = !Optional.ofNullable(before.get(source))
-                .map(Ineligibility::candidacy)
-                .equals(reason.map(Ineligibility::candidacy));
+        var oldCandidacy = Optional.ofNullable(before.get(source)).map(Ineligibility::candidacy);
+        boolean candidacyChanged = !oldCandidacy.equals(reason.map(Ineligibility::candidacy));
         if (candidacyChanged) {
             version.incrementAndGet();
         }
@@ -167,6 +167,7 @@ public final class Eligibility {
         return reasons.values().stream().anyMatch(ForElection.class::isInstance);
     }
 
+    /** Returns the matching reason with the highest precedence. An expired cooldown does not count. */
     private <T> Optional<T> first(Class<T> kind, Predicate<T> applies) {
         for (var reason : reasons.values()) {
             boolean expired = reason instanceof Ineligibility.Cooldown(var until) && until.hasPassed(ticker.nanos());

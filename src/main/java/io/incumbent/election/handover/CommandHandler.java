@@ -57,7 +57,7 @@ public final class CommandHandler {
         return pause;
     }
 
-    /** Returns the rejected commands, whose cooldown must not apply. */
+    /** A step-down command starts a cooldown unless it was rejected. Returns the IDs of the rejected commands. */
     Set<Long> rejected() {
         return Set.copyOf(rejections.keySet());
     }
@@ -113,7 +113,7 @@ public final class CommandHandler {
         long id = command.commandId();
         var rejection = rejections.get(id);
         if (rejection != null) {
-            record(id, rejection, () -> {}); // The poll still lists the command, so its rejection was not recorded.
+            storeRejection(id, rejection, () -> {}); // The poll still lists the command, so retry the write.
         } else if (started.add(id)) {
             if (command.expired()) {
                 reject(id, "the command expired before the leader received it", pollAgain);
@@ -127,10 +127,10 @@ public final class CommandHandler {
     private void reject(long id, String reason, Runnable pollAgain) {
         LOG.warn("cannot step down as requested by an operator: " + reason);
         rejections.put(id, reason);
-        record(id, reason, pollAgain);
+        storeRejection(id, reason, pollAgain);
     }
 
-    private void record(long id, String reason, Runnable afterward) {
+    private void storeRejection(long id, String reason, Runnable afterward) {
         stores.attempt(CallKind.TERM, () -> stores.terms().rejectCommand(id, reason), _ -> afterward.run());
     }
 }

@@ -48,7 +48,8 @@ public final class Failback implements PollListener {
 
     @Override
     public void onPoll(Poll poll, Role role, long sentAt) {
-        if (inProgress.get() && poll.commands().pause().isPresent()) {
+        boolean paused = poll.commands().pause().isPresent();
+        if (inProgress.get() && paused) {
             handover.cancelPendingFailback();
         }
         var preferred = new TreeMap<>(poll.peers().standbys());
@@ -56,8 +57,7 @@ public final class Failback implements PollListener {
         var currentTerm = role.verifiedRecord(sentAt).map(LeaderRecord::term);
         updateDueTimes(currentTerm, preferred.keySet(), sentAt);
         var successor = bestDueInstance(preferred, sentAt);
-        boolean mayFailBack = currentTerm.isPresent() && poll.commands().pause().isEmpty();
-        if (mayFailBack && successor.isPresent() && inProgress.compareAndSet(false, true)) {
+        if (currentTerm.isPresent() && !paused && successor.isPresent() && inProgress.compareAndSet(false, true)) {
             dueAt.put(successor.get(), Deadline.after(retryDelay, sentAt)); // In case this attempt fails.
             LOG.info(LogMessage.of("failing back to an instance of higher priority")
                     .with("successor", successor.get()));

@@ -52,7 +52,7 @@ final class HandoverTransition {
             }
             case HandoverEvent.FailbackCanceled _ -> {
                 if (draft.phase instanceof Phase.AwaitingStop) {
-                    abandonFailback("automatic failover is paused");
+                    resumeWorkAndFinish("automatic failover is paused");
                 }
             }
             case HandoverEvent.OverdueWorkStopped _ -> {
@@ -95,7 +95,7 @@ final class HandoverTransition {
             }
             case Phase.AwaitingStop _
             when draft.requests.size() > 1 || draft.leadership().isEmpty() ->
-                abandonFailback("another request to step down takes precedence");
+                resumeWorkAndFinish("another request to step down takes precedence");
             case Phase.AwaitingReply awaiting -> awaitReply(awaiting, due);
             case Phase.AwaitingRouting awaiting
             when !draft.holds(awaiting.nomination().term()) -> onTermEnded();
@@ -116,7 +116,7 @@ final class HandoverTransition {
         }
     }
 
-    /** Waits for the successor to prepare, or to accept after the drain. Only the first of these can be skipped. */
+    /** Waits for the successor to prepare before the drain, which can be skipped, or to accept its nomination. */
     private void awaitReply(Phase.AwaitingReply awaiting, boolean due) {
         boolean termEnded = !draft.holds(awaiting.request().term());
         if (!awaiting.isNomination() && (termEnded || draft.skipsWaits())) {
@@ -128,10 +128,10 @@ final class HandoverTransition {
         }
     }
 
-    /** The drain has already told the session to stop. Resuming the work lets it start again once it has stopped. */
-    private void abandonFailback(String reason) {
+    /** Ends the current request. Work that a drain is still stopping starts again once it has stopped. */
+    private void resumeWorkAndFinish(String reasonIfStillLeader) {
         draft.emit(new HandoverCommand.ResumeWork());
-        draft.finish(reason);
+        draft.finish(reasonIfStillLeader);
     }
 
     private void onRequested(long id, StepDownRequest request) {
@@ -139,12 +139,13 @@ final class HandoverTransition {
             draft.nominee = draft.nominee.stopAccepting();
             draft.emit(new HandoverCommand.MarkShuttingDown());
         } else if (request.leadershipIn(draft.role).isEmpty()) {
-            draft.emit(new HandoverCommand.Reply(id, false, Optional.empty()));
+            draft.emit(new HandoverCommand.Reply(id, /* wasLeader= */ false, Optional.empty()));
             return;
         }
         draft.requests.add(new PendingRequest(id, request, draft.isVerifiedLeader()));
     }
 
+    /** Queues a shutdown request so that the caller gets a reply, but leaves without waiting for a handover. */
     private void onLeaveRequested(long id) {
         onRequested(id, StepDownRequest.shutdown(Duration.ZERO, Optional.of(Duration.ZERO)));
         if (!(draft.phase instanceof Phase.Terminal)) {
@@ -179,23 +180,24 @@ final class HandoverTransition {
 
     /** An instance that is shutting down may still be elected. If it is, it hands over. If not, it only drains. */
     private void awaitElection(Phase.AwaitingElection awaiting) {
-        boolean bidding = draft.role instanceof Role.Candidate
-                && draft.role.knownLeader(now).isEmpty();
         var nominationExpiry = draft.nominee.accepted().map(Nominee.Accepted::expiresAt);
-        var until = nominationExpiry.orElse(awaiting.bidDeadline());
-        boolean mayBeElected = nominationExpiry.isPresent()
-                || (bidding && !awaiting.bidDeadline().hasPassed(now));
+        boolean awaitsBid = draft.role instanceof Role.Candidate
+                && draft.role.knownLeader(now).isEmpty()
+                && !awaiting.bidDeadline().hasPassed(now);
         if (draft.isVerifiedLeader()) {
             long id = draft.requests.getFirst().id();
             draft.requests.set(0, new PendingRequest(id, draft.request(), /* wasLeader= */ true));
             startHandover();
-        } else if (!mayBeElected) {
+        } else if (nominationExpiry.isPresent() || awaitsBid) {
+            var until = nominationExpiry.orElse(awaiting.bidDeadline());
+            if (!until.equals(awaiting.until())) { // Any new phase object makes apply() advance again.
+                draft.phase = new Phase.AwaitingElection(awaiting.bidDeadline(), until);
+            }
+        } else {
             if (awaiting.until().hasPassed(now)) {
                 draft.logTimeout();
             }
             draft.drain(successors.newSearch(), Optional.empty());
-        } else if (!until.equals(awaiting.until())) {
-            draft.phase = new Phase.AwaitingElection(awaiting.bidDeadline(), until);
         }
     }
 
@@ -234,8 +236,7 @@ final class HandoverTransition {
         if (draft.request().isShutdown()) {
             leave();
         } else {
-            draft.emit(new HandoverCommand.ResumeWork());
-            draft.finish(/* reasonIfStillLeader= */ "the term did not end in time");
+            resumeWorkAndFinish(/* reasonIfStillLeader= */ "the term did not end in time");
         }
     }
 

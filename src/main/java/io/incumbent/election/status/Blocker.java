@@ -47,8 +47,8 @@ enum Blocker {
     }
 
     /**
-     * Returns what is preventing an election now. What this instance reports takes precedence, except for a pause. A
-     * pause does not block the successor of a released term, so only the term row shows whether it has any effect.
+     * Returns what is preventing an election now. A condition that this instance reports takes precedence, unless it is
+     * {@link #PAUSED}. A pause blocks an election only if the latest term was not released, which the term row shows.
      */
     static Optional<Blocker> current(Optional<TermRow> term, Optional<LeadershipState> local) {
         var reported = local.flatMap(LeadershipState::waitingFor).flatMap(waitingFor -> fromCode(waitingFor.code()));

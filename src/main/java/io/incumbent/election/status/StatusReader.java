@@ -43,7 +43,7 @@ public record StatusReader(LeadershipQueries queries, Supplier<Optional<Leadersh
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Outage outage) {}
 
-    /** See {@link Evidence} for the parameters. */
+    /** Ignores the database if it is a replica, whose rows may be outdated. {@link Evidence} has the parameters. */
     public Evidence evidence(String group, Optional<String> leaderlessImpact) {
         var snapshot = Optional.of(queries.snapshot()).filter(GroupSnapshot::primary);
         // The local state must be nearly as old as the snapshot, so it is read before the next query.

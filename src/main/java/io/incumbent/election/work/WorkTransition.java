@@ -52,7 +52,9 @@ final class WorkTransition {
                 health = Optional.of(policy);
                 failedChecks = policy.failureThreshold(); // The work counts as unhealthy until a check passes.
             }
-            case WorkEvent.Checked(long number, boolean passed) -> onChecked(number, passed);
+            case WorkEvent.Checked check when !before.acceptsCheck(check.run()) -> {}
+            case WorkEvent.Checked check when check.passed() -> onPassedCheck(WorkRun.Stage.READY);
+            case WorkEvent.Checked _ -> onFailedCheck();
             case WorkEvent.NotReady(long number) -> {
                 if (before.acceptsCheck(number)) { // The program is healthy, but has not passed its readiness probe.
                     onPassedCheck(WorkRun.Stage.NOT_READY);
@@ -65,7 +67,7 @@ final class WorkTransition {
             }
             case WorkEvent.HandoverRejected(var rejected) -> onHandoverRejected(rejected);
         }
-        health.ifPresent(this::evaluateHealth);
+        health.ifPresent(this::failIfUnhealthy);
         var next = new WorkMachine(
                 context.now(),
                 health,
@@ -92,15 +94,14 @@ final class WorkTransition {
 
     private void onReported(WorkState state, Term term) {
         boolean continuesRun = isStartingOrRunning(run.reported()) && run.term().equals(term);
-        boolean stoppedWhileStarting =
-                state == WorkState.STOPPED && run.reported().isActive() && run.awaitsCheck();
         if (isStartingOrRunning(state) && !continuesRun) {
             beginRun(term, state);
-        } else if (stoppedWhileStarting && canFail()) {
-            run = run.with(state).with(Verdict.RECYCLED_WHILE_STARTING);
-        } else {
-            run = run.with(state);
+            return;
         }
+        if (state == WorkState.STOPPED && run.reported().isActive() && run.awaitsCheck() && canFail()) {
+            run = run.with(Verdict.RECYCLED_WHILE_STARTING); // Restarting must not reset the start timeout.
+        }
+        run = run.with(state);
     }
 
     private static boolean isStartingOrRunning(WorkState state) {
@@ -112,7 +113,7 @@ final class WorkTransition {
         if (run.awaitsCheck()) {
             failedChecks = health.orElseThrow().failureThreshold(); // Not healthy until its first check passes.
         } else {
-            failedTerm = Optional.empty();
+            failedTerm = Optional.empty(); // Other work is ready as soon as it starts.
         }
     }
 
@@ -124,17 +125,6 @@ final class WorkTransition {
             run = run.with(Verdict.UNHEALTHY_WITHOUT_STANDBY);
         } else if (run.verdict() == Verdict.ENDING) {
             run = run.with(Verdict.ENDED_WITHOUT_STANDBY);
-        }
-    }
-
-    private void onChecked(long runNumber, boolean passed) {
-        if (!before.acceptsCheck(runNumber)) {
-            return;
-        }
-        if (passed) {
-            onPassedCheck(WorkRun.Stage.READY);
-        } else {
-            onFailedCheck();
         }
     }
 
@@ -159,7 +149,8 @@ final class WorkTransition {
         run = run.with(reached);
     }
 
-    private void evaluateHealth(HealthPolicy policy) {
+    private void failIfUnhealthy(HealthPolicy policy) {
+        // Until a program has passed its first check, only the start timeout applies; see onFailedCheck.
         boolean started = !run.awaitsCheck() && run.reported().isActive();
         if (failedChecks >= policy.failureThreshold() && started && canFail()) {
             onUnhealthy(WorkFailure.Cause.UNHEALTHY);
@@ -206,8 +197,9 @@ final class WorkTransition {
 
     private void countAgainstInstance(FailedRun failed) {
         var latestTerm = latestFailure.map(it -> it.failure().term()).orElse(Term.NONE);
-        // The count starts over in a new term, and when no earlier failure counts against this instance any longer.
-        if (!context.hasRecentFailures() || !failed.failure().term().equals(latestTerm)) {
+        boolean isFirstInTerm = !failed.failure().term().equals(latestTerm);
+        // The count also starts over within a term, once no earlier failure counts against this instance any longer.
+        if (isFirstInTerm || !context.hasRecentFailures()) {
             failuresInTerm = RecentFailures.NONE;
             failedInEarlierTerm = context.hasRecentFailures();
         }

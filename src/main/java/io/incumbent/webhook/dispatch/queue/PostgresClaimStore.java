@@ -53,13 +53,14 @@ class PostgresClaimStore implements ClaimStore {
     @Override
     public ClaimResult claim(String owner, int max, SourceSelection sources, Duration claimDuration)
             throws SQLException {
-        var result = claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), claimDuration);
+        var request = ClaimRequest.of(max).withSources(sources);
+        var result = claimWaitingForMemory(owner, request, claimDuration);
         boolean nothingClaimed = result instanceof ClaimResult.Claimed claimed
                 && claimed.signals().isEmpty();
         boolean mayRunMaintenance = nothingClaimed
                 && maintenance.tryReserveRun(/* underLoad= */ false).isZero(); // A zero wait reserves the run.
         if (mayRunMaintenance && maintenance.run().unblocked() > 0) {
-            return claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), claimDuration);
+            return claimWaitingForMemory(owner, request, claimDuration);
         }
         return result;
     }

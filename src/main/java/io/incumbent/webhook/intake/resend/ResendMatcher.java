@@ -29,7 +29,7 @@ final class ResendMatcher {
     private static final int MAX_CHOICES = 4;
 
     private static final Comparator<Grouping> BEST_FIRST =
-            Comparator.comparingInt(Grouping::events).thenComparingLong(Grouping::deviation);
+            Comparator.comparingInt(Grouping::eventCount).thenComparingLong(Grouping::deviation);
 
     /** @param confirmed whether a success response is known to have been sent */
     record Request(long arrivalMillis, boolean confirmed) {}
@@ -45,7 +45,7 @@ final class ResendMatcher {
      * @param open sorted by the time of their last request, oldest first
      */
     private record Grouping(
-            int events,
+            int eventCount,
             long deviation,
             List<OpenEvent> open,
             @Nullable Assignment assignments) {}
@@ -86,7 +86,7 @@ final class ResendMatcher {
     private Optional<Grouping> search(List<Request> requests, boolean allowMissing) {
         int size = Math.max(1, requests.size());
         int width = Math.clamp(SEARCH_BUDGET / size / size, 1, MAX_BEAM_WIDTH);
-        boolean greedy = width == 1;
+        boolean greedy = width == 1; // With only one grouping kept, there are no alternatives to compare.
         var beam = List.of(new Grouping(0, 0, List.of(), null));
         for (var request : requests) {
             var candidates = new ArrayList<Grouping>();
@@ -110,6 +110,7 @@ final class ResendMatcher {
         return grouping.open().stream().anyMatch(event -> nowMillis - event.lastMillis() > maxGapMillis);
     }
 
+    /** Returns whether both the time for all resends and the time for one more late resend have passed. */
     private boolean hasEnded(OpenEvent event, long nowMillis) {
         return nowMillis - event.firstMillis() > maxSpanMillis && nowMillis - event.lastMillis() > lateGapMillis;
     }
@@ -129,16 +130,17 @@ final class ResendMatcher {
             if (!request.confirmed() && event.resends() + 1 < maxResends) {
                 remaining.add(new OpenEvent(event.number(), event.firstMillis(), now, event.resends() + 1));
             }
-            long error = now - event.lastMillis() - intervalMillis;
+            long gapError = now - event.lastMillis() - intervalMillis;
+            long deviation = grouping.deviation() + gapError * gapError;
             var assignments = new Assignment(event.number(), grouping.assignments());
-            extended.add(new Grouping(grouping.events(), grouping.deviation() + error * error, remaining, assignments));
+            extended.add(new Grouping(grouping.eventCount(), deviation, remaining, assignments));
         }
-        // Finally, treat the request as a new event, whose number is the count of the events so far.
+        int newEvent = grouping.eventCount(); // Events are numbered from 0.
         if (!request.confirmed()) {
-            open.add(new OpenEvent(grouping.events(), now, now, 0));
+            open.add(new OpenEvent(newEvent, now, now, 0));
         }
-        var assignments = new Assignment(grouping.events(), grouping.assignments());
-        extended.add(new Grouping(grouping.events() + 1, grouping.deviation(), open, assignments));
+        var assignments = new Assignment(newEvent, grouping.assignments());
+        extended.add(new Grouping(grouping.eventCount() + 1, grouping.deviation(), open, assignments));
         return extended;
     }
 }

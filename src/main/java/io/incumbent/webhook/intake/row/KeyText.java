@@ -53,7 +53,7 @@ public final class KeyText {
                 prefix.append(chunk);
             }
             // codePoints() combines each valid pair, so any surrogate that remains is unpaired.
-            if (chunk.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+            if (chunk.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
                 hasLoneSurrogate.set(true);
             }
         });

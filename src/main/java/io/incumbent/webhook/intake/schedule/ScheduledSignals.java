@@ -74,9 +74,8 @@ class ScheduledSignals {
     private record FireResult(ScheduleTable.State state, Selection selection, Duration nextCheckDelay) {}
 
     /**
-     * The due occurrences that one transaction handles, oldest first.
-     *
-     * @param unfinished the earlier run that blocks all occurrences. Without one, only the older ones are skipped.
+     * The due occurrences that one transaction handles, oldest first. A schedule that forbids concurrent runs fires
+     * only the most recent one, and skips even that one if an earlier run is {@code unfinished}.
      */
     private record Selection(List<Instant> skipped, List<Instant> fired, Optional<UnfinishedRun> unfinished) {}
 
@@ -196,12 +195,12 @@ class ScheduledSignals {
     private FireResult fireInTransaction(Connection connection, Term term, ScheduleEntry entry) throws SQLException {
         var schedule = entry.schedule();
         var state = table.read(connection, schedule);
-        if (state.firedUntil().isEmpty()) {
+        List<Instant> dueTimes = List.of();
+        if (state.firedUntil().isPresent()) {
+            dueTimes = schedule.dueTimes(state.firedUntil().get(), state.electedAt(), state.now());
+        } else {
             table.write(connection, schedule, state.now()); // A new or changed schedule starts now.
         }
-        var dueTimes = state.firedUntil()
-                .map(until -> schedule.dueTimes(until, state.electedAt(), state.now()))
-                .orElse(List.of());
         var selection = select(connection, entry, dueTimes);
         if (!selection.fired().isEmpty()) {
             var rows = selection.fired().stream()
@@ -227,10 +226,11 @@ class ScheduledSignals {
         }
         var unfinished = table.findUnfinishedRun(
                 connection, entry.schedule(), entry.signal().source());
-        // Only the most recent occurrence fires, and none does while an earlier run is unfinished.
-        int firstFired = unfinished.isPresent() ? dueTimes.size() : dueTimes.size() - 1;
-        return new Selection(
-                dueTimes.subList(0, firstFired), dueTimes.subList(firstFired, dueTimes.size()), unfinished);
+        if (unfinished.isPresent()) {
+            return new Selection(dueTimes, /* fired= */ List.of(), unfinished);
+        }
+        var older = dueTimes.subList(0, dueTimes.size() - 1);
+        return new Selection(older, /* fired= */ List.of(dueTimes.getLast()), Optional.empty());
     }
 
     private static void reportChange(Schedule schedule, ScheduleTable.State state) {
