@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the bytes that a connection has received, and runs Netty's decoder on demand. In a pipeline, the decoder would
- * turn all of them into objects immediately, which for tiny chunks or pipelined requests take many times the memory.
+ * decode all bytes immediately, and the objects for tiny chunks or pipelined requests are many times their size.
  */
 final class MessageReader {
 
@@ -48,10 +48,10 @@ final class MessageReader {
 
     private long lineBufferBytes;
 
-    /** The estimated size of the lines and header objects that the decoder holds for an incomplete message part. */
+    /** The estimated size of the lines and header objects that the decoder holds until a part is complete. */
     private long partialBytes;
 
-    private long lastHeadBytes;
+    private long lastPartBytes;
     private boolean needsInput;
 
     /** Sets the format of the bytes that follow. */
@@ -66,7 +66,7 @@ final class MessageReader {
         needsInput = false;
     }
 
-    /** Returns the next part of a message, or null if it has not arrived. It is valid until the next append. */
+    /** Returns the next part (a head or a body chunk), which is valid until the next append, or null if none. */
     @Nullable
     HttpObject next() {
         boolean progress = true;
@@ -98,16 +98,16 @@ final class MessageReader {
             throw new IllegalStateException(e);
         }
         int consumed = available - input.readableBytes();
-        var result = decoded.isEmpty() ? null : decoded.getLast();
-        int bodyBytes = result instanceof HttpContent chunk ? chunk.content().readableBytes() : 0;
+        var part = decoded.isEmpty() ? null : decoded.getLast();
+        int bodyBytes = part instanceof HttpContent chunk ? chunk.content().readableBytes() : 0;
         int lineBytes = consumed - bodyBytes;
         lineBufferBytes = Math.max(lineBufferBytes, 2L * lineBytes); // The line buffer grows by doubling.
         partialBytes += lineBytes;
-        if (result != null) {
-            lastHeadBytes = partialBytes;
+        if (part != null) {
+            lastPartBytes = partialBytes;
             partialBytes = 0;
         }
-        if (result instanceof LastHttpContent) {
+        if (part instanceof LastHttpContent) {
             disposeDecoder();
         }
         return consumed > 0;
@@ -164,7 +164,7 @@ final class MessageReader {
 
     /** Estimates the memory of the headers that {@link #next} has just returned. */
     long lastHeadBytes() {
-        return lastHeadBytes;
+        return lastPartBytes;
     }
 
     /** Gives access to the protected methods of Netty's decoders, which do not use their context argument. */

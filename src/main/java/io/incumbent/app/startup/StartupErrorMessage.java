@@ -84,7 +84,7 @@ public final class StartupErrorMessage {
     private static String simplify(String message) {
         var text = FRAMEWORK_BOILERPLATE.matcher(message).replaceAll("");
         text = reword(text, INVALID_VALUE, StartupErrorMessage::invalidValue);
-        // Not earlier, because invalidValue needs the original value to redact it.
+        // Credentials are removed only now, because invalidValue needs the original value to redact it.
         text = LogText.oneLine(LogText.withoutCredentials(text));
         text = reword(text, EMPTY_VALUE, StartupErrorMessage::emptyValue);
         text = reword(text, UNKNOWN_KEY, StartupErrorMessage::unknownSetting);
@@ -114,6 +114,7 @@ public final class StartupErrorMessage {
 
     private static String unknownSetting(MatchResult match) {
         var key = match.group("key");
-        return "unknown setting " + key + " in " + match.group("source") + ". " + SettingNames.hint(key, false);
+        return "unknown setting " + key + " in " + match.group("source") + ". "
+                + SettingNames.hint(key, /* asVariable= */ false);
     }
 }

@@ -125,7 +125,7 @@ public class Fence {
             // Anything that is not committed here is rolled back when the connection returns to the pool.
             return connections.withConnection(connection -> switch (work) {
                 case FencedStatement<?> statement -> runInOneRoundTrip(connection, bid, term, statement);
-                case FencedUpload<T> upload -> runBeforeLocking(connection, bid, term, upload);
+                case FencedUpload<T> upload -> runUpload(connection, bid, term, upload);
                 default -> runInTransaction(connection, bid, term, work);
             });
         } catch (SQLException e) {
@@ -144,7 +144,8 @@ public class Fence {
         return new FencedResult.Committed<>(value, term);
     }
 
-    private <T> FencedResult<T> runBeforeLocking(Connection connection, Bid bid, Term term, FencedUpload<T> work)
+    /** Takes the lock only after the work, so that a slow upload cannot delay the next term. */
+    private <T> FencedResult<T> runUpload(Connection connection, Bid bid, Term term, FencedUpload<T> work)
             throws SQLException {
         BodyTransfer.beginUpload(connection, limits.limit());
         T value = work.run(connection, term);

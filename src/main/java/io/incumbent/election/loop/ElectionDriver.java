@@ -110,7 +110,11 @@ public final class ElectionDriver {
         listeners.forEach(listener -> listener.onTransition(before, event, step, now));
         // A stopped instance must not use the stores, because their clients may already be closed.
         if (!(step.role() instanceof Role.Stopped)) {
-            runTasks(step.role(), now);
+            for (var task : tasks) {
+                if (task.dueAt().hasPassed(now)) {
+                    task.run(step.role(), now);
+                }
+            }
         }
     }
 
@@ -120,14 +124,6 @@ public final class ElectionDriver {
             currentRole.publish(election.start(registrar.instance(), now));
             listeners.forEach(TransitionListener::onJoined);
             joined.complete(null);
-        }
-    }
-
-    private void runTasks(Role role, long now) {
-        for (var task : tasks) {
-            if (task.dueAt().hasPassed(now)) {
-                task.run(role, now);
-            }
         }
     }
 }

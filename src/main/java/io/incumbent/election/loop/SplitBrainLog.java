@@ -71,21 +71,20 @@ public class SplitBrainLog {
     }
 
     private LogMessage describe(SplitBrain splitBrain) {
-        var event = LogMessage.of("<<<<< split brain");
-        var withLease = splitBrain
-                .redis()
-                .map(holder -> event.with(leaseField, sanitize(holder.bid())).with(leaseField + "Term", holder.term()))
-                .orElseGet(() -> event.with(leaseField, "none"));
-        var withTerm = splitBrain
-                .postgres()
-                .map(leader -> withLease
-                        .with("postgres", sanitize(leader.bid()))
+        var message = LogMessage.of("<<<<< split brain");
+        var holder = splitBrain.redis().orElse(null);
+        message = holder == null
+                ? message.with(leaseField, "none")
+                : message.with(leaseField, sanitize(holder.bid())).with(leaseField + "Term", holder.term());
+        var leader = splitBrain.postgres().orElse(null);
+        message = leader == null
+                ? message.with("postgres", "none")
+                : message.with("postgres", sanitize(leader.bid()))
                         .with("postgresTerm", leader.term())
-                        .with("since", leader.since()))
-                .orElseGet(() -> withLease.with("postgres", "none"));
+                        .with("since", leader.since());
         return splitBrain.kind() == Kind.ONLY_POSTGRES
-                ? withTerm.withQuoted("possibleCause", "the leader has a different incumbent.election.lease-store")
-                : withTerm;
+                ? message.withQuoted("possibleCause", "the leader has a different incumbent.election.lease-store")
+                : message;
     }
 
     /** Records that this leader was granted the lease, but PostgreSQL reported that it does not hold the term. */

@@ -30,7 +30,7 @@ public final class PromotionLog implements TransitionListener {
             LOG.info(LogMessage.of(CAUSE + "; this term cannot resume")
                     .with("term", leader.record().term()));
         }
-        // A claim met a term from before a promotion. A matching witness would let Redis show that none was lost.
+        // A claim found a term from before a promotion. Unless the witness matches, a later term may have been lost.
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Inherited response)
                 && step.role() instanceof Role.Claiming claiming
                 && !claiming.continuity().witnessMatches()

@@ -35,7 +35,7 @@ public record Timing(
 
     /** How long a candidate retries reading back its claimed term before it abandons the bid. */
     static final Duration READ_BACK_TIMEOUT = Duration.ofMillis(100);
-    /** The interval between attempts to read the term back. */
+
     static final Duration READ_BACK_RETRY_INTERVAL = Duration.ofMillis(50);
     /**
      * The minimum delay after a renewal or a rejected request. It limits an instance to ten requests per second to each
@@ -154,11 +154,11 @@ public record Timing(
 
     /**
      * Returns whether a ride-through works without Redis's WAIT command. Each request for consent must then wait for
-     * the replicas' next periodic acknowledgment, which has to arrive before the work is told to stop. The first
-     * request is sent after a term renewal has timed out, and each later one after the previous request's wait.
+     * the replicas' next periodic acknowledgment, which has to arrive before the work is told to stop.
      */
     public boolean allowsPeriodicAcknowledgments() {
         var wait = REPLICA_ACKNOWLEDGMENT_INTERVAL.plus(CONSENT_POLL_INTERVAL);
+        // The first request follows a term renewal that timed out. Each later one follows the previous request's wait.
         var beforeRequest = Durations.max(renewInterval.plus(callTimeout), wait);
         return beforeRequest.plus(wait).compareTo(untilStopSignal(trust())) < 0;
     }
@@ -168,7 +168,7 @@ public record Timing(
         return trust.multipliedBy(3).dividedBy(4);
     }
 
-    /** Returns the interval between requests for consent: half a renew interval, so standbys have longer to reply. */
+    /** Returns how often the leader requests consent. Doing so twice per renewal gives standbys longer to reply. */
     Duration consentInterval() {
         return consentInterval(renewInterval);
     }
@@ -208,8 +208,8 @@ public record Timing(
     }
 
     /**
-     * Returns the maximum backoff after a failed candidacy. The backoff doubles with each consecutive verification
-     * failure, because every claimed term adds a row to the history.
+     * Returns the maximum backoff after a failed candidacy. It doubles with each consecutive verification failure,
+     * because each of those has claimed a term and so added a row to the history.
      */
     Duration candidacyBackoff(int failedVerifications) {
         var initial = Durations.max(retryInterval(), MIN_CANDIDACY_BACKOFF);
@@ -228,8 +228,8 @@ public record Timing(
 
     /**
      * Returns how long a standby delays its bid after a store has recovered, so that the previous leader can resume.
-     * That leader may have to wait for a call to time out, and then for up to two retries. The standby may need a renew
-     * interval to notice the recovery, so the result is at most the TTL minus one renew interval.
+     * That leader may have to wait for a call to time out, and then for up to two retries. The caps ensure that a
+     * standby bids within one TTL of the recovery, even if it needs a renew interval to notice it.
      *
      * @param outranked whether the standby must also wait for a standby of higher priority, which may notice the
      *     recovery later

@@ -38,8 +38,8 @@ public interface StoreCalls {
 
     /**
      * The kind of operation. Failures are tracked by kind because a store may serve reads while it rejects writes, or
-     * accept releases while it rejects grants. For the lease and for the term, the constants are a read, a write other
-     * than a grant, and a grant. {@link #implies} depends on this declaration order.
+     * accept releases while it rejects grants. {@code LEASE} and {@code TERM} are the writes other than grants.
+     * {@link #implies} depends on the declaration order: read, write, grant.
      */
     enum CallKind {
         LEASE_READ(Target.LEASE),

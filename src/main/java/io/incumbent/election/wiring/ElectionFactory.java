@@ -70,16 +70,17 @@ public final class ElectionFactory {
         var backend = environment.stores(); // The raw stores, which ElectionStores calls with timeouts.
         var calls = backend.calls();
 
-        // The stores and the local state. Only a lease in Redis can belong to a group that uses another database.
-        Optional<OtherDatabaseGuard> guard = settings.leaseStore() == LeaseStoreType.REDIS
+        // The stores. Only a lease in Redis can belong to a group that uses another database.
+        Optional<OtherDatabaseGuard> databaseGuard = settings.leaseStore() == LeaseStoreType.REDIS
                 ? Optional.of(new OtherDatabaseGuard(backend.lease(), identity.group(), timing, ticker))
                 : Optional.empty();
-        var lease = guard.isPresent() ? guard.get() : backend.lease();
+        var lease = databaseGuard.isPresent() ? databaseGuard.get() : backend.lease();
         var stores = new ElectionStores(lease, backend.terms(), calls, timing.callTimeout());
 
+        // The local state.
         var currentRole = new CurrentRole(ticker);
         var directory = new RuntimeDirectory(host.restartFile(), ticker);
-        var application = host.healthCheck().map(check -> new ApplicationHealth(eligibility, check));
+        var health = host.healthCheck().map(check -> new ApplicationHealth(eligibility, check));
 
         // Handovers and application sessions.
         var preparation = new ClaimPreparation(stores, threads);
@@ -124,7 +125,7 @@ public final class ElectionFactory {
         var subscription = backend.subscribe().apply(stores, dispatcher);
         BooleanSupplier canTakeOver = () -> eligibility.forElection().isEmpty()
                 && operators.pause().isEmpty()
-                && guard.filter(OtherDatabaseGuard::isDeferring).isEmpty();
+                && databaseGuard.filter(OtherDatabaseGuard::isDeferring).isEmpty();
         BooleanSupplier missesRequests = () -> timing.ridesThroughDatabaseOutage() && subscription.isInterrupted();
         var consent = consentCalls.map(
                 it -> new ConsentDriver(timing, ticker, it, outlook.orElseThrow(), canTakeOver, missesRequests));
@@ -137,16 +138,16 @@ public final class ElectionFactory {
         // The listeners, in the order in which they are called. The notifier precedes the logs, so that slow console
         // output cannot delay the reaction to a lost leadership.
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence, releases));
-        // EarlyLogin announces the release. With the lease in PostgreSQL, that would delay it on the same connection.
+        // EarlyLogin announces a release. Without Redis, the announcement would share its connection and delay it.
         if (settings.leaseStore() == LeaseStoreType.REDIS) {
             listeners.add(earlyLogin);
         }
         sessions.ifPresent(listeners::add);
-        boolean hasOnlyHealthCheck = sessions.isEmpty() && application.isPresent();
+        boolean hasOnlyHealthCheck = sessions.isEmpty() && health.isPresent();
         if (hasOnlyHealthCheck && !eligibility.work().current().checksProgram()) {
             listeners.addFirst(new UnmanagedApplication(eligibility.work()));
         }
-        guard.ifPresent(listeners::add);
+        databaseGuard.ifPresent(listeners::add);
         consent.ifPresent(it -> listeners.addAll(List.of(it, departure)));
         timing.databaseOutageLimit()
                 .ifPresent(limit -> listeners.addAll(List.of(poller.memberRefresh(), new RideThroughLog(limit))));
@@ -177,7 +178,7 @@ public final class ElectionFactory {
         BooleanSupplier locked = () -> backend.lockBlocker().get().isPresent();
         tasks.addAll(
                 StoreCheck.ofBothStores(stores, settings.leaseStore(), locked, timing, advertisement, ticker.nanos()));
-        application.ifPresent(it -> tasks.add(new HealthCheckTask(it, eligibility.work(), ticker, threads, inbox)));
+        health.ifPresent(it -> tasks.add(new HealthCheckTask(it, eligibility.work(), ticker, threads, inbox)));
 
         // The state machine, and the executor of its commands.
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()
@@ -210,7 +211,7 @@ public final class ElectionFactory {
                         currentRole,
                         calls,
                         eligibility,
-                        application,
+                        health,
                         diagnosis,
                         consent,
                         new StateObserver()),

@@ -163,7 +163,7 @@ public record JobLifecycle(
         var run = new InRun(
                 term, new ProgramState.Starting(term, RecentFailures.NONE), Optional.empty(), Optional.empty());
         var block = new ProgramCommand.BlockRelease();
-        return recorded.unknown()
+        return recorded.previousWithUnknownOutcome()
                 .map(previous -> to(run, goal, new ProgramCommand.ReportUnknownOutcome(previous), block))
                 .orElseGet(() -> to(run, goal, block));
     }

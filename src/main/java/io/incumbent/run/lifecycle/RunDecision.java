@@ -8,11 +8,11 @@ import java.util.Optional;
 /** Whether one invocation of a {@code --once} job may start, given the group's recorded runs. */
 public sealed interface RunDecision {
 
-    /** No run stands in the way. The previous run is included only if its outcome is unknown. */
-    record Vacant(Optional<RecordedRun> unknown) implements RunDecision {}
+    /** No other run prevents this invocation from starting the job. */
+    record Vacant(Optional<RecordedRun> previousWithUnknownOutcome) implements RunDecision {}
 
-    /** The run of this invocation is recorded. The previous run is included only if its outcome is unknown. */
-    record Recorded(Term term, Optional<RecordedRun> unknown) implements RunDecision {}
+    /** The run of this invocation is recorded. */
+    record Recorded(Term term, Optional<RecordedRun> previousWithUnknownOutcome) implements RunDecision {}
 
     /** The invocation must not start the job because of another run. */
     record Skip(SkipReason reason, RecordedRun run) implements RunDecision {}
@@ -33,6 +33,7 @@ public sealed interface RunDecision {
     /**
      * Decides for an invocation. Only a leader may act on {@link Vacant}, in the fenced transaction that read the runs.
      *
+     * @param instance the ID of this process, which records at most one run
      * @param window how close in time another invocation must be to count as a duplicate
      * @param runs the latest runs, newest first, including all that can be within the window
      */

@@ -20,7 +20,7 @@ public final class StandardInput {
 
     private static @Nullable StandardInput atStartup;
 
-    private final boolean open = isInherited();
+    private final boolean open = wasOpenInParent();
     private final FileInputStream stream = new FileInputStream(FileDescriptor.in);
 
     private StandardInput() {}
@@ -37,10 +37,10 @@ public final class StandardInput {
     }
 
     /**
-     * Returns whether descriptor 0 comes from the parent process. If the parent had closed it, it now refers to the
-     * first file that was opened before {@code main}: the JVM's modules, or the native binary's own executable.
+     * If the parent process had closed descriptor 0, it now refers to the first file that was opened before
+     * {@code main}: the JVM's modules, or the native binary's own executable.
      */
-    private static boolean isInherited() {
+    private static boolean wasOpenInParent() {
         try {
             var file = Files.readSymbolicLink(Path.of("/proc/self/fd/0"));
             return Descriptors.isInheritable(STDIN_FILENO)
@@ -60,8 +60,8 @@ public final class StandardInput {
     }
 
     /**
-     * If the input is a terminal, starts copying it to the pipe that {@link #redirect} has requested. The program has
-     * its own session, so it would otherwise keep reading after Ctrl-Z, and take input that is meant for the shell.
+     * If the input is a terminal, starts copying it to the pipe that {@link #redirect} has requested. The program must
+     * not read the terminal itself: it has its own session, so after Ctrl-Z it would take the shell's input.
      */
     public void relayTerminal(OutputStream pipe) {
         if (open && !isRedirected()) {

@@ -126,7 +126,7 @@ class RunLogTest {
                 .contains("is unknown");
         assertThat(((RunDecision.Recorded)
                                 decision(invocation(second, 0, "backup").recordRun(Duration.ZERO)))
-                        .unknown())
+                        .previousWithUnknownOutcome())
                 .map(RecordedRun::term)
                 .contains(term);
     }

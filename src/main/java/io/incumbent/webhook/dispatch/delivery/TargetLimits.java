@@ -8,9 +8,9 @@ import java.util.OptionalDouble;
 import java.util.function.Supplier;
 
 /**
- * Limits what may be sent to a target, based on circuit breakers, Retry-After holds, and rate limits. One set of limits
- * applies to the whole target, and a second set applies only to retries. A first attempt is called
- * <i>fresh</i>. Not thread-safe.
+ * Limits what may be sent to a target, with circuit breakers, rate limits and <i>holds</i>, which are pauses that the
+ * target has requested with Retry-After. The overall limits apply to every delivery, and a second set applies only to
+ * retries. A first attempt is called <i>fresh</i>. Not thread-safe.
  *
  * <p>Only failed first attempts can open the breaker for the whole target. Otherwise the retries of a few signals that
  * always fail would look like an outage. Within one second of a successful delivery, only connection failures can open
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 final class TargetLimits {
 
-    /** For this long after a successful delivery, only connection failures can open a circuit breaker. */
+    /** For this long after a success, no hold starts, and only connection failures can open a circuit breaker. */
     private static final Duration SUCCESS_WINDOW = Duration.ofSeconds(1);
 
     /**
@@ -85,10 +85,7 @@ final class TargetLimits {
                 : retryLimits.permits(requested, now);
     }
 
-    /**
-     * Returns the time until fresh signals may be sent. Returns zero if they may be sent now, or if the circuit breaker
-     * is waiting for probe results.
-     */
+    /** Returns the {@link Limits#timeUntilPermits} for fresh signals. */
     Duration timeUntilPermits(long now) {
         return overallLimits.timeUntilPermits(now);
     }
@@ -121,7 +118,7 @@ final class TargetLimits {
         return permit.generation() == breaker(permit.fresh()).generation();
     }
 
-    /** Returns whether the permit is still valid. A breaker state change or a Retry-After pause invalidates it. */
+    /** A change of the breaker's state or a hold invalidates a permit. */
     boolean isValid(Permit permit, long now) {
         return isCurrent(permit)
                 && !remainingHold(now).isPositive()

@@ -34,7 +34,7 @@ public class BufferFlusher {
 
     private static final Log LOG = Log.of(BufferFlusher.class);
 
-    /** Request bodies may use an eighth of the heap. The buffer gets half, so other requests are still admitted. */
+    /** Request bodies may use an eighth of the heap. The buffer gets half of that, to leave room for others. */
     private static final int HEAP_DIVISOR = 16;
 
     private static final Rejection FULL = new Rejection(Reason.BUFFER_FULL, "The outage buffer is full.");
@@ -84,8 +84,8 @@ public class BufferFlusher {
             drop(entry, buffer.isClosed() ? SHUTDOWN : FULL, new IntakeResult.Overloaded());
             return;
         }
-        // If the sender gets a response (an error) while its entry is still buffered, retain charges the entry to the
-        // buffer's capacity, and complete frees its place in the admission limit. Otherwise, retain has no effect.
+        // The sender may get an error response before its entry is written. The entry then starts to count against the
+        // buffer's capacity, and the request frees its place in the admission limit.
         var _ = responder.response().thenAccept(response -> {
             buffer.retain(entry);
             responder.complete(response);
@@ -134,8 +134,10 @@ public class BufferFlusher {
             buffer.recordSuccess(source);
         } else {
             recovery.recordFailedWrite();
-            buffer.recordFailure(source)
-                    .forEach(entry -> entry.request().responder().complete(new IntakeResult.Unavailable()));
+            // The senders that are still waiting get an error, but their entries stay in the buffer.
+            for (var waiting : buffer.recordFailure(source)) {
+                waiting.request().responder().complete(new IntakeResult.Unavailable());
+            }
         }
     }
 
@@ -145,9 +147,9 @@ public class BufferFlusher {
         // Only the first response is sent, which may have been an earlier error. The HTTP layer records the rejections
         // that it sends, so only an unsent one is recorded here.
         boolean sent = responder.response().join().equals(result);
-        // An earlier attempt with an unknown outcome may have stored the signal, which is then no loss.
-        boolean duplicateOfItself = result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());
-        if (!sent && !duplicateOfItself) {
+        boolean storedByEarlierAttempt =
+                result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());
+        if (!sent && !storedByEarlierAttempt) {
             Rejection.of(result).ifPresent(rejection -> recordDropped(entry, rejection));
         }
     }

@@ -81,8 +81,8 @@ record SignalKeys(
         if (header.isPresent()) {
             return Optional.of(SignalKey.explicit(checkLength(unquote(header.get()), IDEMPOTENCY_KEY)));
         }
-        // If the provider resends requests, the key in the body identifies the event. An unexpanded placeholder such as
-        // {{timenow}} would give different events the same key, so it is ignored.
+        // A provider that resends requests may leave a placeholder such as {{timenow}} unexpanded. Such a key is
+        // ignored, because different events would share it.
         boolean providerResends =
                 source.flatMap(settings -> settings.retryBehavior().resends()).isPresent();
         return body.flatMap(value -> findInBody(keyPointer, value))
@@ -124,7 +124,7 @@ record SignalKeys(
                     + quoteAll(values) + ". A signal can have only one idempotency key.");
         }
         var value = values.getFirst().strip();
-        if (!isPrintableAscii(value)) {
+        if (value.chars().anyMatch(c -> c < ' ' || c > '~')) {
             throw InvalidRequestException.malformed("The " + name + " header is " + LogText.quoted(value)
                     + ", but it must contain only printable ASCII characters, because"
                     + " receivers decode other characters inconsistently.");
@@ -159,9 +159,5 @@ record SignalKeys(
                             + KeyText.MAX_LENGTH + " characters long and must not contain control characters.");
         }
         return key;
-    }
-
-    private static boolean isPrintableAscii(String text) {
-        return text.chars().allMatch(c -> c >= ' ' && c <= '~');
     }
 }

@@ -31,7 +31,7 @@ public class ResendFilter {
      * The decisions for a batch.
      *
      * @param duplicates maps the ID of each row that must not be inserted to the ID of its signal
-     * @param earlierArrivals the signals whose time of arrival must be moved back to their event's first request
+     * @param earlierArrivals the signals whose time of arrival must be moved back to when their event began
      */
     public record Result(Map<UUID, UUID> duplicates, List<SignalArrival> earlierArrivals) {}
 
@@ -53,7 +53,8 @@ public class ResendFilter {
             return result;
         }
         table.recordAndLock(connection, rows);
-        var confirmedHere = confirmations.pending(); // Read before the table, so that no confirmation is missed.
+        // Confirmations move from memory to the table, so reading them in this order misses none.
+        var pendingConfirmations = confirmations.pending();
         var span = rows.stream()
                 .map(row -> scheduleOf(row).maxSpan())
                 .max(Comparator.naturalOrder())
@@ -67,9 +68,10 @@ public class ResendFilter {
                 var requests = related.stream()
                         .map(request -> new ResendMatcher.Request(
                                 request.arrivedAt().toEpochMilli(),
-                                request.confirmed() || confirmedHere.contains(request.key())))
+                                request.confirmed() || pendingConfirmations.contains(request.key())))
                         .toList();
-                decide(identical, related, new ResendMatcher(scheduleOf(first)).match(requests), result);
+                var events = new ResendMatcher(scheduleOf(first)).match(requests);
+                decide(identical, related, events, result);
             }
         }
         var newSignals = rows.stream()
@@ -101,7 +103,7 @@ public class ResendFilter {
         }
         var duplicates = addMissingSignals(rows, firstRequests, signalByRequest);
 
-        // The n-th signal stands for the n-th event, so it must not count as later than that event's first request.
+        // A signal may have been stored by a resend. Backdate it to the first request of the event that it stands for.
         var signals = signalByRequest.values().stream()
                 .sorted(Comparator.comparing(SignalArrival::time))
                 .toList();
@@ -114,9 +116,10 @@ public class ResendFilter {
         }
 
         for (var row : duplicates) {
-            var ownSignal = signalByRequest.get(keyOf(row)); // Set if a copy of this very request became a signal.
-            var event = eventByRequest.get(keyOf(row));
-            if (ownSignal != null) {
+            var key = keyOf(row);
+            var ownSignal = signalByRequest.get(key);
+            var event = eventByRequest.get(key);
+            if (ownSignal != null) { // The same request arrived twice, and the other copy became a signal.
                 result.duplicates().put(row.id(), ownSignal.id());
             } else if (event != null) { // It is null only if the database's clock was set back in this transaction.
                 result.duplicates().put(row.id(), signals.get(event).id());
@@ -135,9 +138,10 @@ public class ResendFilter {
         candidates.sort(Comparator.comparingInt(row -> firstKeys.contains(keyOf(row)) ? 0 : 1));
         var duplicates = new ArrayList<SignalRow>();
         for (var row : candidates) {
-            if (signalByRequest.size() < firstRequests.size() && !signalByRequest.containsKey(keyOf(row))) {
+            var key = keyOf(row);
+            if (signalByRequest.size() < firstRequests.size() && !signalByRequest.containsKey(key)) {
                 signalByRequest.put(
-                        keyOf(row), new SignalArrival(row.id(), row.arrivedAt().orElseThrow()));
+                        key, new SignalArrival(row.id(), row.arrivedAt().orElseThrow()));
             } else {
                 duplicates.add(row);
             }

@@ -69,8 +69,8 @@ public final class BodySecret {
     }
 
     /**
-     * Returns whether the first field with the secret's name has a correct secret, even if the body is not valid JSON.
-     * This only identifies the sender of a rejected request. Later fields are ignored, to allow one guess per request.
+     * Returns whether the body has a correct secret, even if it is not valid JSON. This only identifies the sender of a
+     * rejected request. Only the first field with the secret's name is checked, so a request cannot try many guesses.
      */
     public boolean appearsIn(SignalBody body) {
         if (pointer.tokens().isEmpty()) {
@@ -90,7 +90,7 @@ public final class BodySecret {
         }
     }
 
-    /** The parser sees spaces in place of a byte order mark and very deeply nested content, so no offset shifts. */
+    /** A byte order mark and very deeply nested content are replaced with spaces, so offsets still match the body. */
     private JsonParser parserFor(SignalBody body) throws IOException, JsonSyntaxException {
         var text = StrictJsonReader.decode(body.bytes());
         JsonPruner.limitDepth(text);
@@ -143,12 +143,13 @@ public final class BodySecret {
                 if (!array) {
                     parser.nextToken();
                 }
-                if (!everyElement && !token.equals(name)) {
-                    parser.skipChildren();
-                } else if (visit(depth + 1)) {
+                if (everyElement || token.equals(name)) {
+                    if (!visit(depth + 1)) {
+                        return false;
+                    }
                     found = true;
                 } else {
-                    return false;
+                    parser.skipChildren();
                 }
             }
             return found;
