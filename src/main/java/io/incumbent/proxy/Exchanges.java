@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dispatches incoming requests, and queues them while no route is available. A request is retried only if the proxy
- * has not written any of it, or if the receiving proxy rejected it with HTTP 421 before passing it on.
+ * Dispatches incoming requests, and queues them while no route is available. A standby <em>forwards</em> requests to
+ * the leader's proxy, which <em>returns</em> one with HTTP 421 if it cannot pass it on to its application. A request is
+ * retried only if it was returned or if none of it has been written.
  */
 final class Exchanges {
 
@@ -24,7 +25,7 @@ final class Exchanges {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
-    /** After this wait, the leader returns a forwarded request (HTTP 421), so that it waits in its sender's queue. */
+    /** After this wait, the leader returns a forwarded request, so that it waits in the standby's queue instead. */
     private static final Duration MAX_FORWARDED_WAIT = Duration.ofMillis(250);
 
     /** A client that has closed its side has probably given up, so its request must not be executed much later. */
@@ -101,7 +102,7 @@ final class Exchanges {
         return openRequests > limits.requests();
     }
 
-    /** A forwarded request that would have to wait here is returned instead, so that it can wait at its sender. */
+    /** A forwarded request that would have to wait here is returned instead, so that it waits at the standby. */
     private void rejectForOverload(Exchange exchange) {
         if (exchange.request().isForwarded() && (!queue.isEmpty() || !routes.isLocal())) {
             exchange.fail(Rejection.RETURNED, "");
@@ -154,7 +155,8 @@ final class Exchanges {
     private void onConnectFailed(Exchange exchange, Route route, Throwable error) {
         boolean portClosed = error instanceof ConnectException && !(error instanceof ConnectTimeoutException);
         if (route instanceof Route.Local && portClosed) {
-            // An application that is stopping closes its port and then waits for its streams, which prolongs the term.
+            // A stopping application closes its port and then waits for its WebSockets and event streams to end. That
+            // would prolong the term, so close them now.
             sent.closeStreams();
         }
         onAttemptFailed(exchange, route, Causes.message(error));
@@ -249,8 +251,8 @@ final class Exchanges {
 
     void onFinished(Exchange exchange) {
         halfClosed.remove(exchange);
-        boolean canReleaseAnother = queue.remove(exchange);
-        if (canReleaseAnother) {
+        if (queue.remove(exchange)) {
+            // The queue releases only a few requests at a time. This was one of them, so the next can take its place.
             loop.execute(this::releaseQueued);
         }
         var _ = sent.remove(exchange);

@@ -16,7 +16,6 @@ import java.util.Optional;
  * from outside the REST layer.
  *
  * @param type the URI of the problem type, or {@code about:blank} if the status code is sufficient
- * @param detail a human-readable explanation of the error
  * @param extensions additional machine-readable fields
  * @param retryAfterSeconds the value of the Retry-After header, or empty if a retry cannot succeed
  */
@@ -56,11 +55,7 @@ public record Problem(
         return new Problem(status, "about:blank", detail, Map.of(), Optional.empty());
     }
 
-    /**
-     * Returns a problem of a type that Incumbent defines.
-     *
-     * @param kind the last segment of the type URI
-     */
+    /** Returns a problem of a type that Incumbent defines. {@code kind} is the last segment of the type URI. */
     public static Problem of(int status, String kind, String detail) {
         return new Problem(status, TYPE_PREFIX + kind, detail, Map.of(), Optional.empty());
     }
@@ -93,7 +88,6 @@ public record Problem(
         return invalidInput(detail, field, expected, value);
     }
 
-    /** Returns the problem for a query parameter that is not among those that the endpoint supports. */
     public static Problem unknownParameter(String parameter, List<String> supported) {
         var names = String.join(", ", supported);
         var hint = supported.isEmpty() ? "This endpoint takes no query parameters" : "Supported parameters: " + names;
@@ -149,7 +143,6 @@ public record Problem(
         return response.build();
     }
 
-    /** Sends this problem and ends the response. */
     public void send(HttpServerResponse response) {
         writeHeaders(response).end(toJson());
     }

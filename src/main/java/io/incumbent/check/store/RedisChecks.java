@@ -103,10 +103,10 @@ final class RedisChecks implements Check {
 
     private Result tls() {
         var name = "redis.tls";
-        var remote = addresses.stream().filter(address -> !isLocal(address)).toList();
         if (verifiesServer && addresses.stream().allMatch(address -> address.startsWith("rediss:"))) {
             return Result.ok(name, "TLS is in use, and the certificate and host name are verified.");
         }
+        var remote = addresses.stream().filter(address -> !isLocal(address)).toList();
         if (remote.isEmpty()) {
             return Result.ok(name, "The connection is local, so it does not need verified TLS.");
         }

@@ -107,8 +107,8 @@ public record QueueCommands(Invocation invocation, ApiClient api, InputStream in
             return Optional.empty();
         }
         requireConfirmation("", count.total(), answers);
-        // An older instance cannot limit the deletion to the counted signals, and reports no changedBefore. In that
-        // case, count again after each confirmation, until the count has stopped growing.
+        // The dry run normally reports changedBefore, which limits the deletion to the counted signals. An older
+        // instance does not, so count again after each confirmation, until the count has stopped growing.
         while (count.changedBefore().isEmpty()) {
             long confirmed = count.total();
             count = counting.run(dryRun);

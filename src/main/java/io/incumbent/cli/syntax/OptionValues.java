@@ -75,7 +75,6 @@ final class OptionValues {
         return Long.parseLong(text);
     }
 
-    /** Returns the choice that equals the text, ignoring case. */
     static String choice(String text, List<String> choices) {
         return choices.stream()
                 .filter(text::equalsIgnoreCase)

@@ -9,17 +9,17 @@ import java.util.Optional;
 
 /**
  * Decides when a standby reads the mailbox in Redis, which holds the leader's request for consent and the replies. In a
- * healthy group, it never does.
+ * healthy group, it never does. Reads, replies and bids share a rate limit of ten requests to Redis per second.
  *
  * @param leaseExpiry when the lease of the last known leader expires. After that, no leader can send a request.
- * @param retryingBids whether the latest bid failed or won the lease. Either is followed by more requests to Redis,
- *     which leave no room within the rate limit for reading the mailbox.
+ * @param busyWithBid whether the latest bid failed or won the lease. A failed bid is retried, and a won lease is
+ *     renewed or released, so the rate limit leaves no room for reading the mailbox.
  * @param databaseFailing whether this instance's latest read of the term failed
  * @param notified whether a notification has arrived since the latest read
  * @param delayFrom when the delay before the next read starts, which is normally the time of the latest read
  */
 record ReadSchedule(
-        Deadline leaseExpiry, boolean retryingBids, boolean databaseFailing, boolean notified, long delayFrom) {
+        Deadline leaseExpiry, boolean busyWithBid, boolean databaseFailing, boolean notified, long delayFrom) {
 
     static ReadSchedule initial(long now) {
         // The delay starts one interval in the past, so that the first read does not have to wait.
@@ -36,7 +36,7 @@ record ReadSchedule(
             return Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL.dividedBy(2), delayFrom));
         }
         boolean mayMissRequest = (databaseFailing || missesNotifications) && !leaseExpiry.hasPassed(now);
-        return (hasRequest || mayMissRequest) && !retryingBids
+        return (hasRequest || mayMissRequest) && !busyWithBid
                 ? Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL, delayFrom))
                 : Optional.empty();
     }
@@ -44,9 +44,9 @@ record ReadSchedule(
     ReadSchedule after(Event event, long now) {
         return switch (event) {
             case Event.ConsentRequested() ->
-                new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ true, delayFrom);
+                new ReadSchedule(leaseExpiry, busyWithBid, databaseFailing, /* notified= */ true, delayFrom);
             case Event.TermRead(var _, var response) ->
-                new ReadSchedule(leaseExpiry, retryingBids, response == ReadResponse.FAILED, notified, delayFrom);
+                new ReadSchedule(leaseExpiry, busyWithBid, response == ReadResponse.FAILED, notified, delayFrom);
             case Event.LeaseResponded responded -> afterBid(responded.response(), now);
             case Event _ -> this;
         };
@@ -55,7 +55,7 @@ record ReadSchedule(
     /** A new reply is sent immediately. To stay within the rate limit, the next read then waits one more interval. */
     ReadSchedule afterRead(boolean hasNewReply, long now) {
         long nextDelayFrom = hasNewReply ? now + Timing.CONSENT_POLL_INTERVAL.toNanos() : now;
-        return new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ false, nextDelayFrom);
+        return new ReadSchedule(leaseExpiry, busyWithBid, databaseFailing, /* notified= */ false, nextDelayFrom);
     }
 
     private ReadSchedule afterBid(LeaseResponse response, long now) {
@@ -68,7 +68,7 @@ record ReadSchedule(
                         new Deadline(now);
                     case LeaseResponse.Failed _ -> leaseExpiry;
                 };
-        boolean retrying = response instanceof LeaseResponse.Granted || response instanceof LeaseResponse.Failed;
-        return new ReadSchedule(expiry, retrying, databaseFailing, notified, delayFrom);
+        boolean busy = response instanceof LeaseResponse.Granted || response instanceof LeaseResponse.Failed;
+        return new ReadSchedule(expiry, busy, databaseFailing, notified, delayFrom);
     }
 }

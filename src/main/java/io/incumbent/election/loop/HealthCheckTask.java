@@ -13,15 +13,15 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Starts the health checks, one at a time. The longer a check takes, the longer the pause after it. */
+/** Starts the health checks, one at a time. The <em>spacing</em> is the time between the starts of two checks. */
 public final class HealthCheckTask implements PeriodicTask {
 
     /** Requests wait for a starting program, so it is checked this often at first, and less often as time passes. */
-    private static final Duration MIN_START_INTERVAL = Duration.ofMillis(50);
+    private static final Duration MIN_START_SPACING = Duration.ofMillis(50);
 
-    private static final Duration MAX_START_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MAX_START_SPACING = Duration.ofSeconds(1);
 
-    /** Checks take CPU time from a starting program, so they begin this many durations apart, up to the interval. */
+    /** Checks take CPU time from a starting program, so the spacing is this many times the last check's duration. */
     private static final int SPACING_FACTOR = 5;
 
     private record LastCheck(long run, Duration duration) {}
@@ -43,7 +43,7 @@ public final class HealthCheckTask implements PeriodicTask {
         this.ticker = ticker;
         this.threads = threads;
         this.inbox = inbox;
-        this.lastStart = ticker.nanos() - interval(work.current()).toNanos();
+        this.lastStart = ticker.nanos() - normalSpacing(work.current()).toNanos();
     }
 
     @Override
@@ -53,12 +53,12 @@ public final class HealthCheckTask implements PeriodicTask {
             // The end of the check, or the start of the program, wakes the election loop.
             return Deadline.after(Deadline.MAX_DELAY, ticker.nanos());
         }
-        return Deadline.after(Durations.max(interval(current), minSpacing(current)), lastStart);
+        return Deadline.after(Durations.max(normalSpacing(current), minSpacing(current)), lastStart);
     }
 
     /**
-     * Returns the least time from the start of the last check to the start of the next one, so that slow checks do not
-     * run back to back. The pause after a check is at least as long as the check, up to one interval.
+     * Returns the spacing that keeps slow checks from running back to back. It leaves a pause as long as the last
+     * check, and it applies {@link #SPACING_FACTOR}. The pause and the product are each capped at the check interval.
      */
     private Duration minSpacing(WorkMachine current) {
         // Pauses between the few checks that confirm a failure would delay the failover after a hang.
@@ -75,14 +75,17 @@ public final class HealthCheckTask implements PeriodicTask {
         return Duration.ofNanos(Math.max(withPause, cpuSpacing));
     }
 
-    private static Duration interval(WorkMachine current) {
-        // Failures that count toward the threshold must be a full interval apart, even before the program is ready.
-        boolean countsFailures = !current.run().awaitsCheck() && current.failedChecks() > 0;
-        if (!current.checksProgram() || current.run().state() != WorkState.STARTING || countsFailures) {
+    /** Returns the configured check interval, or a tenth of the program's age while the program is starting. */
+    private static Duration normalSpacing(WorkMachine current) {
+        var run = current.run();
+        boolean starting = current.checksProgram() && run.state() == WorkState.STARTING;
+        // Once the program has passed a check, failures count toward the threshold and must be a full interval apart.
+        boolean countsFailures = !run.awaitsCheck() && current.failedChecks() > 0;
+        if (!starting || countsFailures) {
             return current.health().orElseThrow().interval();
         }
-        long tenthOfAge = current.run().age().toMillis() / 10;
-        return Duration.ofMillis(Math.clamp(tenthOfAge, MIN_START_INTERVAL.toMillis(), MAX_START_INTERVAL.toMillis()));
+        long tenthOfAge = run.age().toMillis() / 10;
+        return Duration.ofMillis(Math.clamp(tenthOfAge, MIN_START_SPACING.toMillis(), MAX_START_SPACING.toMillis()));
     }
 
     @Override

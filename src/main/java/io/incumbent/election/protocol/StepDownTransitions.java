@@ -123,7 +123,7 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
 
     private Step advance(SteppingDown role, long now) {
         return switch (role.phase()) {
-            // An expired term is not released, because that would allow a failover in maintenance mode.
+            // A release lets a successor take over even in maintenance mode, so an expired term is not released.
             case DRAINING -> {
                 boolean expired = role.reason() == EndReason.EXPIRED;
                 yield enter(role, expired ? StepDownPhase.RELEASING_LEASE : StepDownPhase.RELEASING_TERM, now);
@@ -134,19 +134,18 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
     }
 
     /**
-     * Returns to standby and delays the next bid, even if a release notification arrives. A former leader waits long
-     * enough for all other instances to bid first, and only queries the new leader in the meantime. A failed candidate
-     * retries after a short backoff. So does a leader whose session has ended or whose work has failed, because it may
-     * be the only instance that can run the work.
+     * Returns to standby and delays the next bid, even if a release notification arrives. The delay normally lets all
+     * other instances bid first. It is only a short backoff after a failed candidacy, and also after the session has
+     * ended or the work has failed, because this may be the only instance that can run the work.
      */
     private Standby toStandby(SteppingDown role, long now) {
-        boolean wasLeader = role.reason() != EndReason.UNVERIFIED;
+        boolean candidacyFailed = role.reason() == EndReason.UNVERIFIED;
         boolean workEnded = role.reason() == EndReason.DETACHED || role.reason() == EndReason.FAILED;
-        var notBefore = wasLeader && !workEnded
-                ? deadlines.earliestBidAfterStepDown(now)
-                : deadlines.nextBidAfterFailedCandidacy(role.failedVerifications(), now);
-        // A request before notBefore does not bid. It only queries the leader.
-        var nextRequest = wasLeader ? deadlines.earliestNextRequest(now) : notBefore;
+        var notBefore = candidacyFailed || workEnded
+                ? deadlines.nextBidAfterFailedCandidacy(role.failedVerifications(), now)
+                : deadlines.earliestBidAfterStepDown(now);
+        // A request before notBefore does not bid. It only finds out which instance is the new leader.
+        var nextRequest = candidacyFailed ? notBefore : deadlines.earliestNextRequest(now);
         return new Standby(role.bid(), nextRequest, notBefore, Optional.empty(), role.failedVerifications());
     }
 

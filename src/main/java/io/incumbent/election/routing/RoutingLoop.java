@@ -31,8 +31,8 @@ final class RoutingLoop {
     static final Duration HANDOVER_TIMEOUT = PodLabelWriter.READY_TIMEOUT.plusSeconds(1);
 
     /**
-     * How long proxies may keep sending requests to this pod after a routing change. Proxies sync about once per second
-     * (minSyncPeriod in kube-proxy).
+     * How long the cluster's Service proxies, such as kube-proxy, may keep sending requests to this pod after a routing
+     * change. They sync about once per second (minSyncPeriod).
      */
     static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
@@ -117,11 +117,11 @@ final class RoutingLoop {
 
     /**
      * Stops the loops after this instance has stepped down. Blocks until a successor has taken over the routing and the
-     * proxies have applied the change, for at most {@link #STOP_TIMEOUT}.
+     * Service proxies have applied the change, for at most {@link #STOP_TIMEOUT}.
      *
      * <p>This pod stays in the routing in the meantime and keeps serving requests as a standby would. If it removed
-     * itself immediately, no pod would serve requests, and proxies might apply the empty routing first and pick up the
-     * successor only a second later.
+     * itself immediately, no pod would serve requests, and Service proxies might apply the empty routing first and pick
+     * up the successor only a second later.
      */
     static void stopAll(List<RoutingLoop> routingLoops, Ticker ticker) throws InterruptedException {
         var deadline = Deadline.after(STOP_TIMEOUT, ticker.nanos());

@@ -41,7 +41,7 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         });
     }
 
-    /** A standby that reports a ride-through is not notified of its end, so a recent renewal overrides the report. */
+    /** A standby is not notified when a ride-through ends, so a recent renewal overrides what it last heard. */
     boolean isRidingThrough(Leader current) {
         boolean renewedRecently =
                 evidence.snapshot().isPresent() && overdueRenewal(current).isEmpty();
@@ -60,10 +60,10 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
 
     /** Returns the time since the leader's last renewal if the next one is overdue. */
     private Optional<Duration> overdueRenewal(Leader current) {
-        if (evidence.snapshot().isEmpty()) {
+        var snapshot = evidence.snapshot().orElse(null);
+        if (snapshot == null) {
             return Optional.empty();
         }
-        var snapshot = evidence.snapshot().get();
         var interval = snapshot.instance(current.instance()).flatMap(InstanceRow::renewInterval);
         var term = snapshot.term().filter(row -> row.term() == current.term());
         if (interval.isEmpty() || term.isEmpty()) {

@@ -39,7 +39,7 @@ record StandbyFindings(List<InstanceStatus> instances) {
         return Finding.of(available + failover.orElse(""));
     }
 
-    /** Reports standbys that cannot use a store as a problem. Having no standby can be intended, but this is not. */
+    /** Reports standbys that cannot use a store as a problem. Unlike a missing standby, that is never intended. */
     Optional<Finding> storeErrors() {
         var sentences = new ArrayList<String>();
         var stores = new TreeSet<String>();

@@ -52,7 +52,6 @@ public final class FailureBackoff {
         unhealthyHandoverAt = OptionalLong.empty();
     }
 
-    /** Records that this instance has handed over because its application was unhealthy. */
     public synchronized void onUnhealthyHandover() {
         unhealthyHandoverAt = OptionalLong.of(ticker.nanos());
     }

@@ -20,10 +20,10 @@ import java.util.function.Supplier;
 
 /**
  * Decides when to claim signals for one target, up to the handler's free capacity. The decision performs no I/O, so it
- * runs on whichever thread reports an event, and the dispatcher's own thread only waits for deadlines. Each claim
- * ({@link ClaimRunner}), outcome report, and claim extension ({@link ClaimsInProgress}) runs on a separate thread, so a
- * slow database call delays no other kind of call. The exception is {@link OrderedCompletions}: the next claim
- * records the successful deliveries of signals with an ordering key.
+ * runs on whichever thread reports an event, and the dispatcher's own thread only waits for deadlines. The database
+ * calls that claim signals ({@link ClaimRunner}), record outcomes and extend claims ({@link ClaimsInProgress}) run on
+ * separate threads, so a slow call delays no other kind of call. Only {@link OrderedCompletions}, the successful
+ * deliveries of signals with an ordering key, wait for the next claim call, which records them to save a commit.
  *
  * <p>A dispatcher runs for the life of the process. While it is paused or this instance is not the leader, no new
  * delivery starts. In-flight deliveries continue, and their claims are extended until the target responds or the
@@ -31,11 +31,11 @@ import java.util.function.Supplier;
  */
 final class Dispatcher {
 
-    /** The maximum number of concurrent claims under load. Several claims overlap disk I/O with reading results. */
+    /** The most claim calls that run at once. With several, one can wait for the disk while another reads rows. */
     private static final int PARALLEL_CLAIMS = 4;
 
     /** How many batches of outcomes may be waiting to be recorded before the dispatcher stops claiming. */
-    private static final int MAX_UNSETTLED_BATCHES = 10;
+    private static final int MAX_UNRECORDED_BATCHES = 10;
 
     /** How often a standby checks whether it has become the leader. The check only reads memory. */
     private static final Duration LEADERSHIP_POLL_INTERVAL = Duration.ofMillis(200);
@@ -186,7 +186,7 @@ final class Dispatcher {
         }
     }
 
-    /** Runs an iteration on the caller's thread, and wakes the dispatcher's thread if it would wait for too long. */
+    /** Runs an iteration on the caller's thread, and wakes the dispatcher's thread if the next one is due sooner. */
     private void onEvent() {
         synchronized (iterationLock) {
             if (!running) {
@@ -222,7 +222,7 @@ final class Dispatcher {
 
         schedule.planClaims(this::freeCapacity, now).forEach(claimRunner::start);
         if (schedule.activeClaims() == 0) {
-            // If a claim is active, the completions can wait for the iteration that runs when it ends.
+            // While a claim call is running, the completions wait instead, because the next call may record them.
             inProgress.orderedCompletions().reportWithoutClaim();
         }
         return Durations.min(timeUntilClaim(freeCapacity(), now), untilExtension);
@@ -233,19 +233,17 @@ final class Dispatcher {
     }
 
     private Capacity freeCapacity() {
-        int maxUnsettled = config.maxInFlight() + MAX_UNSETTLED_BATCHES * config.batch();
-        return handler.capacity().limitedTo(maxUnsettled - inProgress.size());
+        int maxInProgress = config.maxInFlight() + MAX_UNRECORDED_BATCHES * config.batch();
+        return handler.capacity().limitedTo(maxInProgress - inProgress.size());
     }
 
-    /**
-     * Returns the time until the next claim. If no capacity is free or a claim is active, returns the longest time to
-     * wait for that to change. An event can start an iteration sooner.
-     */
+    /** Returns how long to wait before trying to claim again, unless an event starts an iteration sooner. */
     private Duration timeUntilClaim(Capacity capacity, long now) {
-        var untilCapacity = handler.timeUntilCapacity();
+        var untilCapacity = handler.timeUntilCapacity(); // Zero unless a rate limit or a pause restricts deliveries.
         var maxWait = untilCapacity.isPositive() ? untilCapacity : claimDuration;
-        return capacity.total() > 0 && schedule.activeClaims() == 0
-                ? Durations.min(schedule.timeUntilNextClaim(capacity, now), maxWait)
-                : maxWait;
+        if (capacity.total() <= 0 || schedule.activeClaims() != 0) {
+            return maxWait; // Freed capacity and the end of a claim call are both reported as events.
+        }
+        return Durations.min(schedule.timeUntilNextClaim(capacity, now), maxWait);
     }
 }

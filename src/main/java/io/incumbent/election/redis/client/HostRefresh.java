@@ -17,9 +17,9 @@ import java.util.concurrent.Executors;
 /**
  * Refreshes the JVM's cached address of one Redis host before each request.
  *
- * <p>This keeps a stale address available in case DNS stops responding, even if no connection has been opened for a
- * long time. The JVM also lets only one thread refresh an address, and gives the stale address to all others. A
- * connection attempt that follows this refresh therefore rarely has to wait for DNS.
+ * <p>If DNS stops responding, the JVM keeps using a cached address for a limited time after its last lookup. Redis
+ * connections can stay open much longer, so without this refresh that time could be over. During a lookup, the JVM
+ * gives the stale address to all other threads, so a connection attempt after this refresh rarely waits for DNS.
  */
 final class HostRefresh {
 

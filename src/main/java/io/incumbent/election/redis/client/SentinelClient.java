@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the primary that the Sentinels report. It looks up the primary again after the topology cache has
- * expired, and closes the connections to a former primary, which also moves the subscription.
+ * expired, and closes the connections to a former primary, which makes the pub/sub subscriber reconnect to the new one.
  *
  * <p>This class is hand-written because the Vert.x client blocks all requests while one Sentinel does not respond, and
  * cannot send different credentials to the Sentinels and to Redis.
@@ -27,7 +27,7 @@ final class SentinelClient implements PooledClient {
 
     static final String LOOKUP_FAILED = "Cannot connect to any of the provided endpoints";
 
-    /** With fewer addresses, a lookup repeats them, because each can be a load balancer for several Sentinels. */
+    /** An address can be a load balancer for several Sentinels, so a lookup repeats addresses to reach this count. */
     private static final int MIN_ATTEMPTS = 3;
 
     private final Vertx vertx;
@@ -48,7 +48,7 @@ final class SentinelClient implements PooledClient {
 
     private record Report(int sentinel, String primaryAddress) {}
 
-    /** Creates the client. Each factory creates a client for the single server with the given address. */
+    /** Each factory creates a client for the single server with the given address. */
     SentinelClient(
             Vertx vertx,
             RedisOptions options,

@@ -72,11 +72,11 @@ public final class PostgresSslFactory extends WrappedFactory {
         if (!mode.verifyCertificate()) {
             return canReadKey;
         }
-        boolean hasKey = PGProperty.SSL_KEY.isPresent(properties) || Files.exists(keyFile(properties));
         var ca = caFile(properties);
         if (ca.isEmpty()) {
             return true; // Only this factory can use the system's CAs.
         }
+        boolean hasKey = PGProperty.SSL_KEY.isPresent(properties) || Files.exists(keyFile(properties));
         return contains(ca.get(), "BEGIN CERTIFICATE") && (!hasKey || canReadKey);
     }
 

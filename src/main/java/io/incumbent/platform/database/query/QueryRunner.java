@@ -65,8 +65,9 @@ public class QueryRunner {
         builder.withTimeout()
                 .duration(config.timeout().toMillis(), ChronoUnit.MILLIS)
                 .done();
-        var breaker = builder.withCircuitBreaker().when(QueryRunner::isDatabaseFailure);
-        breaker.requestVolumeThreshold(BREAKER_FAILURE_THRESHOLD)
+        builder.withCircuitBreaker()
+                .when(QueryRunner::isDatabaseFailure)
+                .requestVolumeThreshold(BREAKER_FAILURE_THRESHOLD)
                 .failureRatio(1)
                 .delay(1, ChronoUnit.SECONDS)
                 .done();

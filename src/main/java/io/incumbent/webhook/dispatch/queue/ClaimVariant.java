@@ -44,7 +44,8 @@ record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sou
         } else if (sources.names().isEmpty()) {
             options = EnumSet.of(Option.ONE_SCAN);
         } else if (hasLowWaterMark) {
-            // A low-water mark indicates many dead index entries. Listing the sources would scan all of them.
+            // A low-water mark, where the scan starts, is set only if the index has many dead entries. Listing the
+            // sources would scan all of those entries, so scan once and skip the excluded sources.
             options = EnumSet.of(Option.ONE_SCAN, Option.SKIP_SOURCES);
         } else {
             options = EnumSet.of(Option.EACH_SOURCE, Option.LIST_SOURCES);

@@ -73,14 +73,14 @@ final class OutcomeStatement {
             throws SQLException {
         var group = identity.group();
         var handles = ClaimHandles.of(outcomes.keySet());
-        var ordered = handles.list().stream().map(outcomes::get).toList();
+        var batch = handles.list().stream().map(outcomes::get).toList();
         var finishedKeys = new TreeSet<>(comparing(OrderingKey::source).thenComparing(OrderingKey::name));
         var settled = new HashSet<>(handles.bindTo(SETTLE, group)
                 .with("term", term.map(Term::number))
                 .with("instance", identity.instance())
-                .with("outcomes", Sql.column(ordered, String[]::new, Outcome::code))
-                .with("delays_ms", Sql.column(ordered, Long[]::new, OutcomeStatement::delayMillis))
-                .with("details", Sql.column(ordered, String[]::new, Outcome::detail))
+                .with("outcomes", Sql.column(batch, String[]::new, Outcome::code))
+                .with("delays_ms", Sql.column(batch, Long[]::new, OutcomeStatement::delayMillis))
+                .with("details", Sql.column(batch, String[]::new, Outcome::detail))
                 .query(connection, row -> {
                     var source = row.getString("source");
                     Sql.optionalString(row, "ended_key")

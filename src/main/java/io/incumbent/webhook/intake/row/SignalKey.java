@@ -38,7 +38,7 @@ public record SignalKey(
         this(text, onBodyMismatch, window, Optional.empty());
     }
 
-    /** Returns a key that the client chose, and therefore must not reuse for a different body. */
+    /** Returns a key that must not be reused for a different body, such as one that the client chose. */
     public static SignalKey explicit(String text) {
         return new SignalKey(text, OnBodyMismatch.CONFLICT, Optional.empty());
     }
