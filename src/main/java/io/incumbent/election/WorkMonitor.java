@@ -3,7 +3,10 @@ package io.incumbent.election;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The state of the work of this instance. All methods are thread-safe, and none of them blocks. */
+/**
+ * The state of this instance's work: its program, or an application with a session or a health check. A <em>run</em>
+ * lasts from one start of the work until it stops. All methods are thread-safe, and none of them blocks.
+ */
 public interface WorkMonitor {
 
     /** Returns the state, or empty if no program, session or health check has reported one. */

@@ -45,7 +45,7 @@ final class Exchange {
     private boolean clientBeganUpload;
     private boolean responseEnded;
 
-    /** Whether the upload continues after the response has ended, because the application may still be reading it. */
+    /** Whether the upload outlasts the response. An application may still be reading after it has sent HTTP 2xx. */
     private boolean needsWholeUpload;
 
     private boolean upstreamReusable;
@@ -74,7 +74,7 @@ final class Exchange {
     }
 
     private void onAccepted() {
-        request.discardHead();
+        request.discardHead(); // It was kept only for sending the request again.
         if (upload == Upload.HELD) {
             upload = Upload.FLOWING;
             if (request.isForwarded()) {
@@ -95,7 +95,7 @@ final class Exchange {
             relayRequest(upstream.channel());
         }
         if (upstream != null && responseEnded) {
-            if (isUploading(upstream.channel())) {
+            if (mustContinueUpload(upstream.channel())) {
                 response.endBeforeUpload();
             } else {
                 releaseUpstream(upstream);
@@ -114,7 +114,7 @@ final class Exchange {
         }
     }
 
-    private boolean isUploading(HttpChannel next) {
+    private boolean mustContinueUpload(HttpChannel next) {
         boolean nextIsOpen = !next.isBroken() && !next.hasInputEnded();
         boolean hasUnsentBody = upload == Upload.FLOWING || !next.isWritable();
         return needsWholeUpload && nextIsOpen && hasUnsentBody;
@@ -203,6 +203,7 @@ final class Exchange {
             onReturned();
         } else if (head.status().code() >= HttpResponseStatus.OK.code()) {
             upstreamReusable = allowsReuse(head, from.route());
+            // A client that has sent "Expect: 100-continue" may never send its body if it gets no HTTP 100.
             boolean clientSendsBody = !response.isContinuePending() || clientBeganUpload;
             needsWholeUpload = head.status().codeClass() == HttpStatusClass.SUCCESS && clientSendsBody;
             startResponse(head);
@@ -221,6 +222,7 @@ final class Exchange {
         return HttpUtil.isKeepAlive(head) && !request.hasMethod(HttpMethod.HEAD) && !applicationFailed;
     }
 
+    /** Handles a status below 200. Informational responses other than HTTP 100 and 101 are dropped. */
     private void onInterimResponse(HttpResponse head, HttpChannel from) {
         var status = head.status();
         if (status.equals(HttpResponseStatus.CONTINUE) && request.hasBody()) {
@@ -242,8 +244,8 @@ final class Exchange {
 
     private void startResponse(HttpResponse head) {
         // An unfinished upload closes the connection, because the next request would be read as the rest of the body.
-        boolean uploadMayNotFinish = upload != Upload.COMPLETE
-                && (upstream == null || upload == Upload.HELD || response.isContinuePending());
+        boolean bodyIsNotRelayed = upstream == null || upload == Upload.HELD;
+        boolean uploadMayNotFinish = upload != Upload.COMPLETE && (bodyIsNotRelayed || response.isContinuePending());
         request.discardHead();
         response.start(head, uploadMayNotFinish || connection.isShedding());
         if (response.isStream()) {
@@ -257,7 +259,9 @@ final class Exchange {
         boolean canSendAgain = upload == Upload.HELD || !request.hasBody();
         if (canSendAgain) {
             exchanges.onReturned(this);
-        } else { // An HTTP 100 has started the upload, but the leader's proxy sends none before it returns a request.
+        } else {
+            // The leader's proxy never sends HTTP 100 for a request that it returns, so another server started the
+            // upload. The part of the body that has been relayed is lost.
             fail(Rejection.LEADER_UNREACHABLE, "an intermediary between the proxies responded with HTTP 100");
         }
     }
@@ -288,7 +292,7 @@ final class Exchange {
             connection.abort();
             return;
         }
-        // Once the request has been sent, an application may have processed it, so the client must not simply retry.
+        // An application may have processed a request that has been sent, so the response must not invite a retry.
         var effective = upstream != null && rejection.isSafeToRetry() ? Rejection.NO_RESPONSE : rejection;
         upstream = null;
         responseEnded = true;

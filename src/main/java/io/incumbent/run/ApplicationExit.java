@@ -53,17 +53,21 @@ record ApplicationExit(
         } else {
             LOG.info(report.message());
         }
+        int exitCode = report.exitCode();
         switch (ending) {
             // Only a completed run may use stepDownAndExit. It ends the term with the reason "exited", which earlier
             // releases take to mean that the job has run.
             case JobEnding.Ran(var term, var result)
             when result instanceof RunResult.Exited || result instanceof RunResult.TimedOut ->
                 // A job's leader rarely lives long enough for the periodic cleanup, so it deletes old runs now.
-                stepDownAndExit(term, report.exitCode(), cleanup::deleteOneBatch);
+                stepDownAndExit(term, exitCode, cleanup::deleteOneBatch);
             // If an OS signal has begun the shutdown, its exit code takes precedence.
-            case JobEnding.Ran(var _, RunResult.Stopped _) -> Quarkus.asyncExit(report.exitCode());
-            case JobEnding.Ran _, JobEnding.Skipped _, JobEnding.LeaderWithoutRun _ -> exitPromptly(report.exitCode());
-            case JobEnding.NoLeader _, JobEnding.Unconfirmed _ -> exitPromptly(report.exitCode());
+            case JobEnding.Ran(var _, RunResult.Stopped _) -> Quarkus.asyncExit(exitCode);
+            case JobEnding.Ran _,
+                    JobEnding.Skipped _,
+                    JobEnding.LeaderWithoutRun _,
+                    JobEnding.NoLeader _,
+                    JobEnding.Unconfirmed _ -> exitPromptly(exitCode);
         }
     }
 

@@ -22,13 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the commands of {@code --health-cmd} and of exec probes with the program's environment. */
 @Singleton
 final class HealthCommandRunner {
 
+    private static final Probe.Result NOT_RUNNING = new Probe.Failed("the program is not running");
+
     private final Ticker ticker;
-    private volatile Optional<Target> target = Optional.empty();
+    private volatile @Nullable Target target;
 
     private record Target(ProgramProcess program, Map<String, String> variables) {}
 
@@ -55,24 +58,22 @@ final class HealthCommandRunner {
 
     /** Must be called before each start of the program. */
     void setTarget(ProgramProcess program, Map<String, String> variables) {
-        target = Optional.of(new Target(program, variables));
+        target = new Target(program, variables);
     }
 
     private Probe.Result run(Command command) throws InterruptedException {
         var checked = target;
-        if (checked.isPresent() && checked.get().program().isAlive()) {
-            try (var output = new CommandOutput()) {
-                var result = execute(command, checked.get(), output);
-                // If the program has exited meanwhile, its cleanup may have killed and reaped the command. Java then
-                // reports exit code 0, so the result counts only if the program is still alive.
-                if (checked.get().program().isAlive()) {
-                    return result;
-                }
-            } catch (IOException e) {
-                return Probe.Failed.toRun(e);
-            }
+        if (checked == null || !checked.program().isAlive()) {
+            return NOT_RUNNING;
         }
-        return new Probe.Failed("the program is not running");
+        try (var output = new CommandOutput()) {
+            var result = execute(command, checked, output);
+            // If the program has exited meanwhile, its cleanup may have killed and reaped the command. Java then
+            // reports exit code 0, so the result counts only if the program is still alive.
+            return checked.program().isAlive() ? result : NOT_RUNNING;
+        } catch (IOException e) {
+            return Probe.Failed.toRun(e);
+        }
     }
 
     private Probe.Result execute(Command command, Target target, CommandOutput output)
@@ -81,7 +82,7 @@ final class HealthCommandRunner {
         command.environment().applyTo(builder.environment());
         builder.environment().putAll(target.variables());
         var process = output.start(builder);
-        var startedAt = process.info().startInstant().orElse(Instant.MAX);
+        var startedAt = process.info().startInstant().orElse(Instant.MAX); // If unknown, no leftover is killed.
         try {
             try (var input = process.outputWriter(StandardCharsets.UTF_8)) {
                 input.write(command.input());
@@ -117,7 +118,7 @@ final class HealthCommandRunner {
                 .filter(child -> child.pid() != program.supervisorPid())
                 .toList();
         if (!program.isAlive()) {
-            // The children may already include the supervisor of the next program, which must not be killed. The
+            // The list above may then include the supervisor of the next program, which must not be killed. The
             // cleanup that follows the program's exit removes the leftovers instead.
             return;
         }

@@ -10,10 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Maps intake results to responses: a problem if the webhook is rejected or must be retried, and otherwise the JSON
- * body of a 200 response.
- */
+/** Maps each intake result either to an error response or to the JSON body of a 200 response. */
 record IntakeResponses(StandbyPolicy policy, int retryAfterSeconds) {
 
     /** Returns the error response for a result, or empty if the sender should receive a success response. */

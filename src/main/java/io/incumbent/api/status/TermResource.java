@@ -40,17 +40,13 @@ class TermResource {
         this.leadershipQueries = leadershipQueries;
     }
 
-    /**
-     * Checks whether a term is current. The clock is read first, so that the response never overstates the validity
-     * period.
-     */
     @GET
     public String term(@PathParam("term") String text) {
         if (!TERM_PATTERN.matcher(text).matches()) {
             throw new ProblemException(Problem.badTerm(text));
         }
         var requested = new Term(Long.parseLong(text));
-        var asOf = Instant.now();
+        var asOf = Instant.now(); // Read first, so that the response never overstates the validity period.
         return checkLocally(requested, asOf)
                 .orElseGet(() -> checkInDatabase(requested, asOf))
                 .encode();

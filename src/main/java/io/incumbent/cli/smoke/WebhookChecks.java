@@ -14,7 +14,6 @@ record WebhookChecks(SmokeTestSettings settings, HttpConnector http, Retry retry
 
     private static final String BODY = "{\"smokeTest\":true}";
 
-    /** The result of {@code POST /signals}. */
     private enum Outcome {
         ACCEPTED,
         /** The signal was already stored by an earlier request. */

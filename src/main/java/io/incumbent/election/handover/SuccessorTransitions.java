@@ -8,13 +8,16 @@ import io.incumbent.election.store.TermStore.Standbys;
 import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
-/** The handover rules that find a successor, ask it to prepare, nominate it, and move on to another if it fails. */
+/**
+ * The handover rules that find a successor, ask it to prepare, nominate it, and move on to another if it fails. If
+ * none is found, the leader steps down anyway for a <em>forced</em> request, and otherwise rejects the request.
+ */
 record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) {
 
     Search newSearch() {
         return new Search(
-                draft.after(draft.request().searchTimeout(machine.timing())),
-                draft.after(machine.timing().renewInterval()));
+                /* deadline= */ draft.after(draft.request().searchTimeout(machine.timing())),
+                /* preferenceUntil= */ draft.after(machine.timing().renewInterval()));
     }
 
     void startSearch() {
@@ -61,13 +64,13 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
             return;
         }
         var next = search.withLongerBackoff();
-        // A forced request steps down without a successor if it finds none. Once the backoff is at its maximum, the
-        // search therefore includes the standbys that failed earlier again, unless they interrupted the work.
         boolean forced = draft.request().forced();
         boolean reachesMaxBackoff = next.hasMaxBackoff() && !search.hasMaxBackoff();
         if (forced && reachesMaxBackoff && search.failures().isEmpty()) {
             draft.emit(new HandoverCommand.LogAwaitingStandby(draft.request().searchTimeout(machine.timing())));
         }
+        // A standby that failed earlier is better than stepping down without a successor. Once the backoff is at its
+        // maximum, a forced request therefore tries those standbys again, unless they interrupted the work.
         query(forced && search.hasMaxBackoff() ? next.withoutHarmlessFailures() : next);
     }
 
@@ -97,13 +100,14 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
         }
     }
 
-    /** Returns whether a forced request must proceed, with or without a successor. */
+    /** Returns whether the request is forced and must now proceed, with or without a successor. */
     private boolean isOutOfTime(Search search) {
         return draft.request().forced()
                 && (draft.skipsWaits() || search.deadline().hasPassed(now));
     }
 
     void send(Search search, Kind kind, Successor successor, Deadline giveUpAt) {
+        // A successor that cannot prepare runs an earlier release, whose messages are not numbered.
         long number = successor.supportsPreparation() ? ++draft.messageNumber : 0;
         var message = new HandoverMessage(
                 kind, successor.instance(), draft.leadership().orElseThrow().term(), number);

@@ -39,7 +39,7 @@ public record JobRun(
     /** The run's term ended or expired before an outcome was recorded. */
     public static final String UNKNOWN = "unknown";
 
-    /** Returns the first run that has ended, or that has an exit code because it is being retried after a failure. */
+    /** Returns the newest run that has ended, or that has an exit code because it is being retried after a failure. */
     public static Optional<JobRun> lastWithResult(List<JobRun> newestFirst) {
         return newestFirst.stream()
                 .filter(run -> !run.outcome.equals(RUNNING) || run.exitCode != null)

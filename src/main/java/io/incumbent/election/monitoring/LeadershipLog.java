@@ -68,9 +68,10 @@ public final class LeadershipLog implements TransitionListener {
         this.identity = identity;
         this.timing = timing;
         this.leaseStore = leaseStore;
+        // The default levels are this high so that existing alerts for logged errors report each change of leader.
         this.gainedLevel = level.orElse(Level.ERROR);
-        this.unverifiedTermLog = new UnverifiedTermLog(gainedLevel, meters);
         this.lostLevel = level.orElse(Level.FATAL);
+        this.unverifiedTermLog = new UnverifiedTermLog(gainedLevel, meters);
         this.splitBrainLog = splitBrainLog;
         this.meters = meters;
         this.gainTimer = meters.timer("incumbent.leadership.gain");

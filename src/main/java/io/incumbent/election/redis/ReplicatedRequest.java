@@ -11,17 +11,18 @@ import io.vertx.mutiny.redis.client.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the script that requests consent, and finds out how many replicas have the grant that the script has seen.
- * Replication preserves the order of writes, so a replica that has the script's write also has that grant.
+ * Runs the script that requests consent, and counts the Redis replicas that have the latest renewal of the lease.
+ * Replication preserves the order of writes, so a replica that has the script's write also has that earlier renewal.
  *
  * <p>The replicas are counted in two ways, because Redis may deny either: with {@code WAIT}, and by the replication
  * offsets that the script reads from {@code INFO}. The higher count applies.
  */
 final class ReplicatedRequest {
 
-    // The positions in the script's reply, after those of the mailbox.
+    // The indexes of fields in the script's reply. The first three fields are the consent mailbox.
     private static final int LEASE_VALUE = 3;
     private static final int LEASE_PTTL = 4;
     private static final int REPLICATION = 5;
@@ -33,12 +34,12 @@ final class ReplicatedRequest {
     private final RedisReplicas replicas;
 
     /** The offset that the replicas must reach. It is kept across requests, so a slow replica can catch up with it. */
-    private Optional<Target> target = Optional.empty();
+    private @Nullable Target target;
 
     /** The request that relies on the offset alone, because WAIT has failed. */
     private volatile Optional<ConsentRequest> waitFailedFor = Optional.empty();
 
-    /** The primary's position in the replication stream when a script first saw the grant with this lease value. */
+    /** The primary's position in the replication stream when a script first saw this value in the lease. */
     private record Target(String leaseValue, ReplicationInfo position) {}
 
     record Reply(List<String> fields, Acknowledgment acknowledgment) {}
@@ -71,7 +72,7 @@ final class ReplicatedRequest {
 
     /** Returns whether WAIT has already failed for this request, and there is a target offset to count by instead. */
     private synchronized boolean skipsWait(ConsentRequest request) {
-        return target.isPresent()
+        return target != null
                 && waitFailedFor
                         .filter(failed -> failed.bid().equals(request.bid()) && failed.number() == request.number())
                         .isPresent();
@@ -81,20 +82,20 @@ final class ReplicatedRequest {
         return redis.send(script).map(reply -> toReply(fields(reply), /* countedByWait= */ 0));
     }
 
-    /** Returns how many replicas have reached the target. A new grant or replication stream sets a new target. */
+    /** Returns how many replicas have reached the target. A new lease value or replication ID resets the target. */
     private synchronized int countByOffset(List<String> fields) {
-        var info = ReplicationInfo.parse(fields.get(REPLICATION)).filter(ReplicationInfo::hasPosition);
-        if (info.isEmpty()) {
-            target = Optional.empty();
+        var current = ReplicationInfo.parse(fields.get(REPLICATION)).orElse(null);
+        if (current == null || !current.hasPosition()) {
+            target = null;
             return 0;
         }
         var leaseValue = fields.get(LEASE_VALUE);
-        var position = target.filter(it -> it.leaseValue().equals(leaseValue))
-                .map(Target::position)
-                .filter(earlier -> earlier.id().equals(info.get().id()))
-                .orElse(info.get());
-        target = Optional.of(new Target(leaseValue, position));
-        return info.get().replicasThatReached(position);
+        if (target == null
+                || !target.leaseValue().equals(leaseValue)
+                || !target.position().id().equals(current.id())) {
+            target = new Target(leaseValue, current);
+        }
+        return current.replicasThatReached(target.position());
     }
 
     private Reply toReply(List<String> fields, int countedByWait) {

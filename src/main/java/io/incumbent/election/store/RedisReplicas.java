@@ -47,7 +47,7 @@ public final class RedisReplicas {
         return configured.equals(OptionalInt.of(0));
     }
 
-    /** Returns whether the first attempt to count the replicas has neither succeeded nor ended with a failed WAIT. */
+    /** Returns whether the first count is still pending. If the WAIT command has failed, it no longer is. */
     public synchronized boolean isCounting() {
         return online.isEmpty() && !lacksWait;
     }
@@ -69,8 +69,8 @@ public final class RedisReplicas {
      * leader. After a promotion of PostgreSQL, an unchanged witness proves that no term was lost.
      *
      * <p>A missing replica may have been promoted, which does not change the old primary's server ID. There is
-     * therefore no witness while a replica is missing. A new instance may not know yet how many replicas to expect, so
-     * the witness also includes the number that respond.
+     * therefore no witness while a replica is missing. A new instance may not know yet that one is missing, so the
+     * witness also includes the number of replicas that respond, and changes when one disappears.
      *
      * @param serverId changes whenever Redis restarts or fails over
      * @param epoch changes whenever Redis loses its copy of the term

@@ -27,10 +27,7 @@ import java.util.function.ToLongFunction;
 @Singleton
 public class SyncMeters {
 
-    /**
-     * The kinds of calls that are measured. The lowercase name is the value of the {@code operation} label. The
-     * read-back is the only read that is measured.
-     */
+    /** The calls that are measured, which include only one read. The lowercase name is the {@code operation} label. */
     public enum Operation {
         /** A bid for the lease in Redis, or a claim of a term in PostgreSQL. */
         CLAIM,
@@ -85,33 +82,29 @@ public class SyncMeters {
         claimLockTimeouts = registry.counter("incumbent.fence.claim.waits");
     }
 
-    /** Runs the call and records its outcome and duration. */
     public <T, E extends Exception> T measure(Store store, Operation operation, Call<T, E> call) throws E {
-        var meters = store == Store.REDIS ? redis : postgres;
-        var calls = Objects.requireNonNull(meters.calls.get(operation));
-        calls.attempts.increment();
+        var storeMeters = store == Store.REDIS ? redis : postgres;
+        var meters = Objects.requireNonNull(storeMeters.byOperation.get(operation));
+        meters.attempts.increment();
         long startNanos = ticker.nanos();
         boolean responded = false;
         try {
             T result = call.run();
             responded = true;
-            meters.lastSuccessMillis = System.currentTimeMillis();
+            storeMeters.lastSuccessMillis = System.currentTimeMillis();
             if (store == Store.POSTGRES && (operation == Operation.RENEWAL || operation == Operation.HEARTBEAT)) {
                 lastHeartbeatAt = Optional.of(Instant.now());
             }
             return result;
         } finally {
             long nanos = ticker.nanos() - startNanos;
-            (responded ? calls.successes : calls.failures).increment();
-            calls.time.record(nanos, TimeUnit.NANOSECONDS);
-            meters.add(new CompletedCall(nanos, responded ? 0 : 1));
+            (responded ? meters.successes : meters.failures).increment();
+            meters.time.record(nanos, TimeUnit.NANOSECONDS);
+            storeMeters.add(new CompletedCall(nanos, responded ? 0 : 1));
         }
     }
 
-    /**
-     * Returns the local time at which PostgreSQL last responded to a renewal or an instance heartbeat, or empty if it
-     * never has.
-     */
+    /** Returns the local time at which PostgreSQL last responded to a renewal or an instance heartbeat, if ever. */
     public Optional<Instant> lastHeartbeatAt() {
         return lastHeartbeatAt;
     }
@@ -122,7 +115,7 @@ public class SyncMeters {
      */
     public void reportTotals(Store store, BiConsumer<String, Object> consumer) {
         var meters = store == Store.REDIS ? redis : postgres;
-        var operations = meters.calls.values();
+        var operations = meters.byOperation.values();
         long successes = operations.stream()
                 .mapToLong(operation -> (long) operation.successes.count())
                 .sum();
@@ -141,15 +134,14 @@ public class SyncMeters {
                 Optional.of(meters.mean(CompletedCall::nanos) / 1e6).filter(Double::isFinite));
     }
 
-    /** Records that a claim timed out while waiting for a lock. */
     public void recordClaimLockTimeout() {
         claimLockTimeouts.increment();
     }
 
     private final class StoreMeters {
 
-        private final Map<Operation, OperationMeters> calls = new EnumMap<>(Operation.class);
-        private final Deque<CompletedCall> recent = new ArrayDeque<>(RECENT_WINDOW_SIZE);
+        private final Map<Operation, OperationMeters> byOperation = new EnumMap<>(Operation.class);
+        private final Deque<CompletedCall> recent = new ArrayDeque<>();
         private volatile double lastSuccessMillis = Double.NaN;
 
         /** Registers the meters of a store. A store without operations is not in use and has no meters. */
@@ -159,7 +151,7 @@ public class SyncMeters {
             }
             var tags = Tags.of("store", label(store));
             for (var operation : operations) {
-                calls.put(operation, registerMeters(tags.and("operation", label(operation))));
+                byOperation.put(operation, registerMeters(tags.and("operation", label(operation))));
             }
             registry.gauge(
                     "incumbent.sync.recent.failure.ratio", tags, this, meters -> meters.mean(CompletedCall::failures));

@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads and records the runs of the group's job in PostgreSQL, on behalf of one invocation. */
+/**
+ * Reads and records the runs of the group's job in PostgreSQL, on behalf of one <em>invocation</em>: this process of
+ * {@code incumbent run --once}. Invocations that begin within the job's <em>window</em> of each other share one run.
+ */
 public final class RunLog {
 
     /** The exit code of a job that timed out, as for the {@code timeout} command. */
@@ -40,10 +43,9 @@ public final class RunLog {
     private static final SqlStatement CLOCK = SqlStatement.load(FILE, "clock");
     private static final SqlStatement RECENT = SqlStatement.load(FILE, "recent");
     private static final SqlStatement RECORD_START = SqlStatement.load(FILE, "record_start");
-
     private static final SqlStatement RECORD_RESULT = SqlStatement.load(FILE, "record_result");
 
-    /** A slower reading of the database clock is repeated, because the uncertainty widens the job's window. */
+    /** The round trip of a clock query makes the invocation time uncertain, which widens the window by as much. */
     private static final Duration ACCEPTABLE_UNCERTAINTY = Duration.ofMillis(100);
 
     private static final int MAX_CLOCK_READINGS = 3;
@@ -71,15 +73,14 @@ public final class RunLog {
         this.job = job;
         this.age = age;
         this.monitoring = new JobMonitoring(connections, identity, job, age);
-        // No argument can contain the separator.
-        var text = identity.group() + '\0' + String.join("\0", command);
+        var text = identity.group() + '\0' + String.join("\0", command); // No argument can contain NUL.
         this.commandDigest = HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /**
-     * Records a run unless another is in its window or still running. After a failure, calling this again is safe.
+     * Records a run unless another is in the window or still running. If the call fails, it is safe to repeat.
      *
-     * @param extension the time that does not count against the start deadline
+     * @param extension how much the start deadline has been extended
      */
     public ProgramEvent recordRun(Duration extension) {
         try {
@@ -175,6 +176,7 @@ public final class RunLog {
                 .with("instance", identity.instance());
     }
 
+    /** Returns when this invocation began on the database's clock. A slow clock query is repeated. */
     private InvocationTime invocationTime(Connection connection) throws SQLException {
         for (int readings = 1; ; readings++) {
             var ageBefore = age.get();
@@ -187,18 +189,18 @@ public final class RunLog {
     }
 
     private RunDecision decide(Connection connection, InvocationTime invoked) throws SQLException {
-        // The row of a leader that is riding through an outage has expired, but its job is still running.
+        // During a ride-through, the leader's term expires in PostgreSQL, but its run must still count as running.
         var state = leadership.state();
         var ridingTerm =
                 state.ridingThrough() ? state.leader().map(LeaderRecord::term).orElse(Term.NONE) : Term.NONE;
         var runs = RECENT.with("group_name", identity.group())
                 .with("since", invoked.earliest().minus(job.window()))
                 .with("riding_term", ridingTerm.number())
-                .query(connection, RunLog::run);
+                .query(connection, RunLog::readRun);
         return RunDecision.of(identity.instance(), invoked, job.window(), commandDigest, runs);
     }
 
-    private static RecordedRun run(ResultSet row) throws SQLException {
+    private static RecordedRun readRun(ResultSet row) throws SQLException {
         return new RecordedRun(
                 new Term(row.getLong("term")),
                 row.getString("instance"),

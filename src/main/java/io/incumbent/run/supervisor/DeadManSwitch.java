@@ -49,12 +49,12 @@ final class DeadManSwitch {
         }
         for (int group : groups) {
             if (!pipesByGroup.containsKey(group)) {
-                arm(group);
+                openPipe(group);
             }
         }
     }
 
-    private void arm(int group) {
+    private void openPipe(int group) {
         if (pipesByGroup.size() >= maxGroups) {
             if (!reportedLimit) {
                 reportedLimit = true;

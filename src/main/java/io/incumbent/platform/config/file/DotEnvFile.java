@@ -36,7 +36,7 @@ final class DotEnvFile {
     private DotEnvFile() {}
 
     static List<Entry> parse(List<String> lines, Map<String, String> environment) {
-        boolean forCompose =
+        boolean wholeFileIsCompose =
                 lines.stream().anyMatch(line -> line.strip().equals(DIRECTIVE) || wasRejected(line, environment));
         var variables = new HashMap<String, String>();
         var entries = new ArrayList<Entry>();
@@ -44,7 +44,7 @@ final class DotEnvFile {
             var rest = lines.subList(start, lines.size());
             var assignment = Assignment.parse(
                     rest, name -> Optional.ofNullable(environment.getOrDefault(name, variables.get(name))));
-            var entry = forCompose
+            var entry = wholeFileIsCompose
                     ? composeEntry(start + 1, rest, assignment)
                     : propertiesOrComposeEntry(start + 1, rest, assignment);
             if (entry.isEmpty()) {
@@ -58,7 +58,7 @@ final class DotEnvFile {
         return entries;
     }
 
-    /** Returns whether earlier versions rejected the line. They did not check a variable that the environment sets. */
+    /** Returns whether earlier versions rejected the line. They checked only settings that the environment lacked. */
     private static boolean wasRejected(String line, Map<String, String> environment) {
         var setting = SETTING_LINE.matcher(line);
         if (!setting.matches()) {

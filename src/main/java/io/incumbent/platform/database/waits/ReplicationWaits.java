@@ -17,16 +17,16 @@ import org.postgresql.util.PSQLWarning;
  * Limits the number of commits that wait for a synchronous standby. No timeout ends such a wait, and canceling it would
  * make an unreplicated write visible.
  *
- * <p>A client that abandons a commit closes its connection, but the backend keeps waiting. Waiting backends can thus
- * pile up only through new connections, so a connection that is opened during such a stall rejects durable writes. It
- * queries the server before each attempt, so the first write after a recovery or a failover succeeds.
+ * <p>A client that abandons a commit closes its connection, but the backend keeps waiting. More backends can therefore
+ * start to wait only through new connections. A connection that is opened during a stall queries the server before each
+ * durable write, and rejects the write while the stall lasts. The first write after a recovery or failover succeeds.
  */
 public final class ReplicationWaits {
 
     /**
-     * Finds an overdue commit of Incumbent's, because other applications may wait for a stricter acknowledgment. It is
-     * recognized by its role and its locks in this schema, since PgBouncer does not reliably forward the application
-     * name. Locking the dummy relation {@code route} makes a pooler send the query to the primary.
+     * Finds an overdue commit. Only Incumbent's commits count, because other applications may wait for a stricter
+     * acknowledgment. They are recognized by their role and their locks in this schema, since PgBouncer does not
+     * reliably forward the application name. Locking the dummy relation {@code route} makes a pooler use the primary.
      *
      * <p>A standby that has just become synchronous releases the waiting commits only with its next reply, which takes
      * up to ten seconds on an idle server. To prompt that reply, the query takes a transaction ID if it finds a commit,
@@ -84,7 +84,7 @@ public final class ReplicationWaits {
             }
         }
         if (beginsTransaction) {
-            connection.rollback(); // The write must begin its transaction, to set the isolation level and timeouts.
+            connection.rollback(); // The write sets the isolation level and timeouts, so it needs a new transaction.
         }
         SUSPECTED.remove(physical);
     }

@@ -53,8 +53,8 @@ public class RetrySchedule implements Expiry {
     }
 
     /**
-     * Returns the outcome of a failed attempt. The delay is shortened if necessary, so that the last attempt happens at
-     * the signal's maximum age. With {@link Expire#ALWAYS}, the signal expires then, so it happens shortly before.
+     * Returns the outcome of a failed attempt. The delay is shortened if necessary, so that the last attempt begins at
+     * the maximum age. {@link Expire#ALWAYS} forbids an attempt at that age, so the last one begins shortly before.
      *
      * @param retryAge the time from when the signal was stored or last retried manually until the attempt began
      * @param attemptDuration the time since the attempt began

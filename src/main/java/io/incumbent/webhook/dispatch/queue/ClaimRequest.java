@@ -66,10 +66,7 @@ public record ClaimRequest(
         return new ClaimRequest(max, max, randomlyRoundedHalf(max), /* newestFirst= */ false);
     }
 
-    /**
-     * Returns half of {@code max}, rounded up or down at random. Random rounding gives retries and fresh signals an
-     * equal chance when only one slot is free.
-     */
+    /** Rounds at random, so that retries and fresh signals have an equal chance when only one slot is free. */
     public static int randomlyRoundedHalf(int max) {
         return max / 2 + (max % 2 == 1 && ThreadLocalRandom.current().nextBoolean() ? 1 : 0);
     }

@@ -35,15 +35,14 @@ public class SignalParser {
 
     /** Performs the checks that do not need the body. */
     public void checkHead(IntakeRequest.Head head, ResolvedSource source) {
-        // Some handshakes (verification challenges) need no authentication, and only the body identifies them. If the
-        // request could be one of those, authentication must wait for the body.
+        // Some handshakes (verification challenges) need no authentication, and only the body identifies them. The
+        // head is therefore authenticated now only if the request cannot be one of those.
         if (source.possibleHandshakes(head).stream().allMatch(Handshake::isAuthenticated)) {
             source.authentication().checkHead(head);
         }
         var _ = sources.nameToStore(head.sourceNames(), source); // Throws if the name is invalid.
     }
 
-    /** Authenticates and parses a request. */
     public NewSignal parse(IntakeRequest request, ResolvedSource source) {
         var head = request.head();
         var settings = source.settings();
