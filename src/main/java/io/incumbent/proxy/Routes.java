@@ -22,7 +22,7 @@ import org.jboss.logging.Logger.Level;
  */
 final class Routes {
 
-    private static final Duration MIN_QUERY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration MIN_LOOKUP_INTERVAL = Duration.ofMillis(200);
 
     record Registration(long term, Route.Remote route) {}
 
@@ -43,16 +43,16 @@ final class Routes {
     private final RateLimitedLog log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
 
     private volatile boolean paused;
-    private boolean querying;
+    private boolean lookingUp;
     private Optional<Registration> registration = Optional.empty();
-    private Deadline nextQuery = new Deadline(System.nanoTime());
+    private Deadline nextLookup = new Deadline(System.nanoTime());
 
     // The latest term that the election or a lookup has reported, and its leader.
     private long latestTerm;
     private String latestLeader = "";
 
     /** The value of {@link #latestTerm} when the most recent lookup began. */
-    private long queriedTerm;
+    private long termAtLookup;
 
     Routes(
             Leadership leadership,
@@ -116,14 +116,14 @@ final class Routes {
     /** Looks up a new leader right away, so that its address is known if PostgreSQL goes down later. */
     void followElection(Executor loop) {
         leadership.state().leader().ifPresent(leader -> observe(leader.term().number(), leader.instance()));
-        if (queriedTerm < latestTerm) {
-            query(/* mayRepeat= */ false, loop);
+        if (termAtLookup < latestTerm) {
+            lookUp(/* mayRepeat= */ false, loop);
         }
     }
 
     /** Looks up the leader because requests are waiting. */
     void refresh(Executor loop) {
-        query(/* mayRepeat= */ true, loop);
+        lookUp(/* mayRepeat= */ true, loop);
     }
 
     private void observe(long term, String instance) {
@@ -133,18 +133,18 @@ final class Routes {
         }
     }
 
-    private void query(boolean mayRepeat, Executor loop) {
+    private void lookUp(boolean mayRepeat, Executor loop) {
         long now = System.nanoTime();
-        if (querying || !nextQuery.hasPassed(now) || isLeader()) {
+        if (lookingUp || !nextLookup.hasPassed(now) || isLeader()) {
             return;
         }
-        querying = true;
-        queriedTerm = latestTerm;
-        nextQuery = Deadline.after(MIN_QUERY_INTERVAL, now);
+        lookingUp = true;
+        termAtLookup = latestTerm;
+        nextLookup = Deadline.after(MIN_LOOKUP_INTERVAL, now);
         var lookup = new CompletableFuture<Optional<Registration>>();
         var _ = lookup.whenCompleteAsync(
                 (found, error) -> {
-                    querying = false;
+                    lookingUp = false;
                     if (error == null) {
                         onFound(found);
                     } else {
@@ -167,9 +167,9 @@ final class Routes {
         if (found.isEmpty()) {
             return;
         }
-        if (queriedTerm == latestTerm) {
-            // observe() ignores lower terms, but a database restore can lower the term. No new term was seen during the
-            // lookup, so its result is current and must be accepted either way.
+        if (termAtLookup == latestTerm) {
+            // No new term was seen during the lookup, so its result is current. A database restore may have lowered the
+            // term, and observe() would ignore a lower one, so forget the latest term first.
             latestTerm = 0;
         }
         observe(found.get().term(), found.get().route().instance());

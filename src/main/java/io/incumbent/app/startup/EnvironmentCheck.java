@@ -1,16 +1,12 @@
 package io.incumbent.app.startup;
 
-import io.incumbent.platform.config.ConfigKeys;
-import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.Spelling;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,10 +41,9 @@ public final class EnvironmentCheck {
 
     /** Returns an error message for the first unknown variable. It omits the value, which may be a password. */
     public static Optional<String> findUnknownVariable(Map<String, String> environment) {
-        var known = Stream.concat(ConfigKeys.ALL.stream(), RenamedKeys.CURRENT_NAMES.keySet().stream())
+        var known = Stream.concat(SettingNames.allKeys(), Stream.of(POD_IP))
                 .map(SettingNames::toVariable)
-                .collect(Collectors.toCollection(HashSet::new));
-        known.add(POD_IP);
+                .toList();
         return names(environment)
                 .filter(name -> name.startsWith("INCUMBENT_"))
                 .filter(name -> !SET_BY_RUN_COMMAND.contains(name))
@@ -72,7 +67,10 @@ public final class EnvironmentCheck {
                 .toList();
     }
 
-    /** Covers the names that do not start with {@code INCUMBENT_}: lowercase, dots, a profile, or a typo. */
+    /**
+     * Returns whether the name resembles a setting without being one, even if it has lowercase letters, dots, a profile
+     * or a typo in its prefix. A name that starts with {@code INCUMBENT_} is left to {@link #findUnknownVariable}.
+     */
     private static boolean isMisspelled(String name) {
         if (SettingNames.misspelledQuarkusKey(name).isPresent()) {
             return true;

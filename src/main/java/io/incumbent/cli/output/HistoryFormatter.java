@@ -18,23 +18,22 @@ public final class HistoryFormatter {
     public static String history(JsonNode response) {
         var table = new TextTable("TERM", "INSTANCE", "STARTED", "DURATION", "REASON", "DETAIL");
         for (var entry : response.path("history")) {
-            table.addRow(entry.hasNonNull("run") ? runRow(entry, entry.path("run")) : historyRow(entry));
+            table.addRow(entry.hasNonNull("run") ? runRow(entry) : historyRow(entry));
         }
         return table.toString();
     }
 
     private static String[] historyRow(JsonNode entry) {
-        boolean isGap = text(entry, "kind").equals("gap");
-        var gapLabel = entry.path("idle").asBoolean() ? "(idle)" : "(no leader)";
+        var term = text(entry, "term");
         var outage = entry.path("outage");
-        return new String[] {
-            text(entry, "term"),
-            isGap ? gapLabel : text(entry, "instance"),
-            time(outage.has("from") ? outage : entry, "from"),
-            duration(entry),
-            text(entry, isGap ? "cause" : "whyLost"),
-            isGap ? text(outage, "description") : lostDetail(entry)
-        };
+        var started = time(outage.has("from") ? outage : entry, "from");
+        var duration = duration(entry);
+        if (text(entry, "kind").equals("gap")) {
+            var label = entry.path("idle").asBoolean() ? "(idle)" : "(no leader)";
+            return new String[] {term, label, started, duration, text(entry, "cause"), text(outage, "description")};
+        }
+        var instance = text(entry, "instance");
+        return new String[] {term, instance, started, duration, text(entry, "whyLost"), lostDetail(entry)};
     }
 
     /** The note about work that stopped late precedes the detail, because a terminal may truncate the line. */
@@ -45,7 +44,8 @@ public final class HistoryFormatter {
                 : detail;
     }
 
-    private static String[] runRow(JsonNode entry, JsonNode run) {
+    private static String[] runRow(JsonNode entry) {
+        var run = entry.path("run");
         return new String[] {
             text(entry, "term"),
             text(entry, "instance"),

@@ -40,7 +40,7 @@ public final class RideThroughOutlook implements PollListener {
     private Optional<Diagnosis> loggedObstacle = Optional.empty();
     private boolean loggedSettingTooLow;
 
-    /** Whether this instance got the lease while another one held the term, and so does not share its lease. */
+    /** Whether this instance got a lease while another one held the term, so the two are not using the same lease. */
     private boolean usesOtherLease;
 
     public RideThroughOutlook(Timing timing, RedisReplicas replicas, StoreCalls calls, Advertisement advertisement) {
@@ -48,7 +48,9 @@ public final class RideThroughOutlook implements PollListener {
         this.replicas = replicas;
         this.calls = calls;
         this.advertisement = advertisement;
-        advertisement.setRideThrough(new RideThroughReport(true, initialObstacle(), Optional.empty(), false, 0), false);
+        var initial = new RideThroughReport(
+                /* canConsent= */ true, initialObstacle(), Optional.empty(), /* assessed= */ false, 0);
+        advertisement.setRideThrough(initial, /* urgent= */ false);
     }
 
     @Override
@@ -68,7 +70,7 @@ public final class RideThroughOutlook implements PollListener {
             obstacle = initialObstacle();
             warning = Optional.empty();
         } else if (event instanceof Event.MembersPolled) {
-            obstacle = assess(leader);
+            obstacle = findObstacle(leader);
             warning = replicas.settingTooLow().map(Diagnosis::text);
             logReplicas();
         }
@@ -87,7 +89,10 @@ public final class RideThroughOutlook implements PollListener {
         advertisement.setRideThrough(report, enabled && urgent);
     }
 
-    /** A candidate claims a term only with the lease, and withdraws as UNVERIFIED if another leader blocks it. */
+    /**
+     * A candidate claims a term only after it has acquired the lease. If it withdraws because the claim is rejected in
+     * favor of a holder, then that holder's lease is a different one. This is assumed until a leader is known again.
+     */
     private void updateUsesOtherLease(Role role, Event event, long now) {
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Rejected rejected)) {
             usesOtherLease = role instanceof Role.SteppingDown withdrawing
@@ -105,15 +110,15 @@ public final class RideThroughOutlook implements PollListener {
                         : "The setting incumbent.election.database-outage is step-down.");
     }
 
-    private Optional<String> assess(Role.Leader leader) {
-        var known = leader.rideThrough().known();
-        if (known.isEmpty()) {
+    private Optional<String> findObstacle(Role.Leader leader) {
+        var members = leader.rideThrough().known();
+        if (members.isEmpty()) {
             return initialObstacle();
         }
         if (!leader.renewals().lease().isGranted()) {
             return Optional.of("The leader cannot renew its lease in Redis.");
         }
-        return replicas.obstacle().map(Diagnosis::text).or(() -> known.get().instances().stream()
+        return replicas.obstacle().map(Diagnosis::text).or(() -> members.get().instances().stream()
                 .flatMap(instance -> obstacleOf(instance).stream())
                 .findFirst());
     }

@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /**
  * The state transitions of a leader. The leader renews the lease and the term in parallel, and its validity period ends
- * when either one expires.
+ * when either one expires. A leader <i>must yield</i> once a standby should take over. It then sends reads instead of
+ * renewals to a failing store, so that its lease or term there can expire.
  */
 record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDownTransitions) {
 
@@ -71,9 +72,10 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * normally renews only in the store that has not. Renewing in both would keep its record alive in the working
      * store, and block a failover while the leader is unable to act.
      *
-     * <p>A renewal may take effect even if its response is lost. After its validity period has expired, a leader
-     * therefore sends only reads to a failing store, and resumes renewing when it gets a response. Otherwise, on a
-     * one-way or very slow link, its renewals would block other instances even though it cannot act.
+     * <p>A renewal may take effect even if its response is lost, so on a one-way or very slow link, renewals could
+     * block other instances. After its validity period has expired, a leader therefore sends only reads to a failing
+     * store, until it gets a response. The same applies to the lease while the leader awaits the standbys' consent,
+     * and to the term after a veto.
      */
     private Step renew(Leader role, long now) {
         boolean trusted = !role.trustedUntil().hasPassed(now);
@@ -126,7 +128,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 || renewals.lease().isGranted()
                 || renewals.bothPending()
                 || (trusted && renewals.lease().isPending())
-                || ridesThroughRedisOutage();
+                || deadlines.timing().redisOutage() == RedisOutage.RIDE_THROUGH;
     }
 
     private static boolean mustYieldTerm(Leader role, long now) {
@@ -192,7 +194,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             // A duplicate response to the original bid is harmless here, because it is too old to extend the deadline.
             case LeaseResponse.Granted _ -> {
                 var leaseTrust = deadlines.extendTrust(role.leaseTrust(), sentAt, role.jumpedAt());
-                var renewAt = nextRenewal(role, role.renewals().lease(), now);
+                var renewAt = renewAtAfterGrant(role, role.renewals().lease(), now);
                 var renewed = role.withTrust(leaseTrust, role.termTrust(), deadlines);
                 yield Step.to(renewed.withRenewals(role.renewals().withLease(new RenewalState.Granted()))
                         .withRenewAt(renewAt));
@@ -214,7 +216,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return switch (response) {
             case TermResponse.Granted _ -> {
                 var termTrust = deadlines.extendTrust(role.termTrust(), sentAt, role.jumpedAt());
-                var renewAt = nextRenewal(role, role.renewals().term(), now);
+                var renewAt = renewAtAfterGrant(role, role.renewals().term(), now);
                 var renewed = role.withTrust(role.leaseTrust(), termTrust, deadlines);
                 yield Step.to(renewed.withRenewals(role.renewals().withTerm(new RenewalState.Granted()))
                         .withRenewAt(renewAt));
@@ -265,7 +267,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /** Returns when to renew after a grant: as scheduled, or immediately if the store has just recovered. */
-    private static Deadline nextRenewal(Leader role, RenewalState previous, long now) {
+    private static Deadline renewAtAfterGrant(Leader role, RenewalState previous, long now) {
         return previous.isGranted() ? role.renewAt() : role.renewAt().earlier(new Deadline(now));
     }
 
@@ -279,13 +281,10 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * result is empty, if the term has not been extended since a clock jump.
      */
     private Optional<Duration> sinceExtension(Leader role, long now) {
-        boolean revoked = role.jumpedAt().equals(Optional.of(role.termTrust())); // See revokeTrust().
+        // revokeTrust() sets termTrust to the time of the jump, and only an extension changes it again.
+        boolean revoked = role.jumpedAt().equals(Optional.of(role.termTrust()));
         return deadlines.timing().ridesThroughDatabaseOutage() && !revoked
                 ? Optional.of(Duration.ofNanos(now - deadlines.startOfTrust(role.termTrust())))
                 : Optional.empty();
-    }
-
-    private boolean ridesThroughRedisOutage() {
-        return deadlines.timing().redisOutage() == RedisOutage.RIDE_THROUGH;
     }
 }

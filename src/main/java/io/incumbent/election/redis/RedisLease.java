@@ -83,6 +83,7 @@ public record RedisLease(
         var stamp = HexFormat.of().toHexDigits(random.nextLong());
         boolean needsLease = replicaCounter.isPresent() && replicaCounter.get().leaderNeedsLease();
         return new LeaseReply(eval(
+                client.commands(),
                 ACQUIRE,
                 timeout,
                 bid.toString(),
@@ -101,19 +102,20 @@ public record RedisLease(
         String[] arguments = {
             bid.toString(), keys.channel(), successor.orElse(""), Long.toString(reservation.toMillis())
         };
-        var fields = syncMeters.measure(Store.REDIS, Operation.RELEASE, () -> eval(RELEASE, timeout, arguments));
+        var fields = syncMeters.measure(
+                Store.REDIS, Operation.RELEASE, () -> eval(client.commands(), RELEASE, timeout, arguments));
         return fields.getFirst().equals(RELEASED);
     }
 
     @Override
     public void publish(Notification notification, Duration timeout) {
-        log.logPublishError(
-                eval(NOTIFY, timeout, notification.text(), keys.channel()).getFirst());
+        var fields = eval(client.commands(), NOTIFY, timeout, notification.text(), keys.channel());
+        log.logPublishError(fields.getFirst());
     }
 
     @Override
     public LeaseResponse probe(Duration timeout) {
-        var reply = new LeaseReply(eval(READ, timeout, Long.toString(ttl.toMillis())));
+        var reply = new LeaseReply(eval(client.commands(), READ, timeout, Long.toString(ttl.toMillis())));
         var holder = readHolderAndLog(reply);
         // By the contract of probe(), a free lease is reported as Reserved.
         return holder.isPresent() ? reply.toRejection(holder.get()) : new LeaseResponse.Reserved(reservation);
@@ -122,7 +124,7 @@ public record RedisLease(
     /** A pooled connection outlives a rotated password or an expired certificate, so this uses a new one. */
     @Override
     public void checkAccess(Duration timeout) {
-        client.withNewConnection(fresh -> evalWith(fresh, CHECK_ACCESS, timeout, Long.toString(ttl.toMillis())));
+        client.withNewConnection(fresh -> eval(fresh, CHECK_ACCESS, timeout, Long.toString(ttl.toMillis())));
     }
 
     /** Returns the holder of the lease, if any, and logs anything unexpected in the reply. */
@@ -134,17 +136,13 @@ public record RedisLease(
         return holder;
     }
 
-    private List<String> eval(String script, Duration timeout, String... arguments) {
-        return evalWith(client.commands(), script, timeout, arguments);
-    }
-
     /**
      * Runs a script on all keys of the group. While Redis Cluster is migrating the slot, the keys may be on two nodes
      * and can only be accessed one at a time. The script then runs on the lease first, so that an instance that is
      * granted the lease sees every term stored under an earlier lease. Reservations are enforced only by PostgreSQL
      * during that time.
      */
-    private List<String> evalWith(RedisAPI api, String script, Duration timeout, String... arguments) {
+    private List<String> eval(RedisAPI api, String script, Duration timeout, String... arguments) {
         return evalOnKeys(api, script, List.of(keys.lease(), keys.term(), keys.reserved()), arguments)
                 .onFailure(error -> String.valueOf(error.getMessage()).contains("TRYAGAIN"))
                 .recoverWithUni(() -> evalOnKeys(api, script, List.of(keys.lease()), arguments)
@@ -165,7 +163,7 @@ public record RedisLease(
     private Uni<List<String>> evalOnTermKey(
             RedisAPI api, List<String> leaseFields, String script, String... arguments) {
         var termKey = List.of(keys.term());
-        if (!LeaseReply.isLeaseReply(leaseFields)) {
+        if (!LeaseReply.isLeaseReply(leaseFields)) { // A release or a notification has nothing to merge.
             return evalOnKeys(api, script, termKey, arguments).map(_ -> leaseFields);
         }
 

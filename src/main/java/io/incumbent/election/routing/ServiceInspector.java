@@ -42,7 +42,7 @@ record ServiceInspector(
         } else if (mode == Mode.LABEL) {
             problems.add(problem("it does not follow the leader. Add " + LEADER_LABEL + " to its selector."));
         } else {
-            // The leader writes the endpoints itself, so the selector matters only if it adds other pods.
+            // In this mode, the leader writes its own slice, so the selector matters only if it adds other pods.
             slicesWithOtherPods().forEach(slice -> problems.add(explainOtherPods(selector, slice)));
         }
         return List.copyOf(problems);

@@ -144,7 +144,7 @@ public final class SettingNames {
         return isForeign || isSecret(name) || FREE_TEXT.matcher(baseName(name)).matches();
     }
 
-    private static Stream<String> allKeys() {
+    public static Stream<String> allKeys() {
         return Stream.concat(ConfigKeys.ALL.stream(), RenamedKeys.CURRENT_NAMES.keySet().stream());
     }
 

@@ -101,7 +101,6 @@ public final class ProcessTree {
                 .toList();
     }
 
-    /** Returns the error message for processes that SIGKILL did not stop. */
     static String describeSurvivors(Stream<ProcessHandle> survivors) {
         var pids = pidsOf(survivors);
         return "the program is still running after SIGKILL (PID " + (pids.isEmpty() ? "not visible in /proc" : pids)

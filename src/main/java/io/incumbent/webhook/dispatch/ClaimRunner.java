@@ -48,7 +48,7 @@ record ClaimRunner(
                     .withSources(sources)
                     .excluding(inProgress.signalsWithExpiringClaims())
                     .after(completed.completions());
-            var result = claimAndDeliver(request);
+            var result = claimFairly(request);
             claimOutages.recordSuccess();
             switch (result) {
                 case ClaimResult.Claimed(var signals, var hasMore, var _) -> {
@@ -59,7 +59,7 @@ record ClaimRunner(
                     boolean underLoad = signals.size() == plan.request().max();
                     startOrScheduleMaintenance(underLoad);
                 }
-                case ClaimResult.Busy(var retry) -> {
+                case ClaimResult.Busy(var retry) -> { // There is no memory for the bodies, which is not a failure.
                     schedule.recordSuccess(plan, /* claimed= */ 0, /* claimedRetries= */ 0);
                     var _ = retry.thenRun(this::claimAgain);
                     startOrScheduleMaintenance(/* underLoad= */ false);
@@ -77,11 +77,11 @@ record ClaimRunner(
     }
 
     /** Claims from the sources that {@link SourceRotation} prefers, if any, and fills up the claim from all sources. */
-    private ClaimResult claimAndDeliver(ClaimRequest request) throws SQLException {
+    private ClaimResult claimFairly(ClaimRequest request) throws SQLException {
         var claimed = new ArrayList<ClaimedSignal>();
         var preferred = rotation.nextTurn(ticker.nanos());
         if (preferred.isPresent()) {
-            var preferredResult = claimOnce(request.withSources(preferred.get()));
+            var preferredResult = claimAndDeliver(request.withSources(preferred.get()));
             if (preferredResult instanceof ClaimResult.Claimed(var signals, var _, var _)) {
                 rotation.recordTurn(signals, request.max());
                 if (signals.size() == request.max()) {
@@ -92,7 +92,7 @@ record ClaimRunner(
         }
 
         var rest = request.minus(claimed);
-        var result = claimOnce(rest);
+        var result = claimAndDeliver(rest);
         if (result instanceof ClaimResult.Claimed(var signals, var hasMore, var requestedAt)) {
             rotation.recordClaim(signals, rest.max());
             claimed.addAll(signals);
@@ -101,8 +101,7 @@ record ClaimRunner(
         return result;
     }
 
-    /** Claims signals and starts their deliveries. */
-    private ClaimResult claimOnce(ClaimRequest request) throws SQLException {
+    private ClaimResult claimAndDeliver(ClaimRequest request) throws SQLException {
         var result = claims.claim(owner.get(), request, claimDuration);
         if (result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)) {
             var deadline = Deadline.after(claimDuration, requestedAt);

@@ -37,7 +37,7 @@ public record TransactionTimeouts(Duration statement, Duration idle) {
         BY_CONNECTION.put(connection.unwrap(BaseConnection.class), this);
     }
 
-    /** Like {@link #applyTo}, but only until the returned scope is closed. */
+    /** Like {@link #applyTo}, but closing the returned scope restores the previous timeouts. */
     public Scope applyTemporarilyTo(Connection connection) throws SQLException {
         var physical = connection.unwrap(BaseConnection.class);
         var previous = BY_CONNECTION.put(physical, this);
@@ -60,7 +60,6 @@ public record TransactionTimeouts(Duration statement, Duration idle) {
         return List.of(statement, idle);
     }
 
-    /** Restores the previous timeouts when it is closed. */
     public interface Scope extends AutoCloseable {
         @Override
         void close();

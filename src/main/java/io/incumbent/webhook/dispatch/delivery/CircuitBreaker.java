@@ -94,8 +94,6 @@ final class CircuitBreaker {
     }
 
     /**
-     * Records a failed delivery.
-     *
      * @param canOpen whether this failure may open the breaker. It is counted either way.
      * @return whether the breaker went from closed to open
      */

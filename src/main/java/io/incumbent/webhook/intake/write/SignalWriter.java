@@ -79,9 +79,11 @@ public class SignalWriter {
         try {
             var toStore = new ArrayList<PendingSignal>(batch.size());
             for (var pending : batch) {
-                // Skip a request that has timed out, because its sender will retry. Completing it only releases it.
-                // A signal that a standby may store is kept, since its sender may never retry.
-                if (pending.completion().isDone() && !pending.row().signal().standbyMayStore()) {
+                // A sender whose request has timed out will retry, so its signal is skipped. The exception is a signal
+                // that a standby may store, whose sender may never retry.
+                boolean timedOut = pending.completion().isDone();
+                if (timedOut && !pending.row().signal().standbyMayStore()) {
+                    // The sender already has a response, so this only frees the request's place in the intake.
                     pending.completion().complete(new IntakeResult.Unavailable());
                 } else {
                     toStore.add(pending);
@@ -184,7 +186,10 @@ public class SignalWriter {
         }
     }
 
-    /** Returns the signals that were not rejected. Under the retry policy, a handover rejects none. */
+    /**
+     * Rejects the signals that a standby may not store, and returns the others. During a handover, load balancers may
+     * still send the leader's requests here, so under the retry policy this instance then stores all signals.
+     */
     private List<PendingSignal> rejectSignalsThatNeedLeader(List<PendingSignal> batch) {
         boolean storesAll = signalsConfig.standbyPolicy() == StandbyPolicy.RETRY && leadership.isHandingOver();
         var storable = new ArrayList<PendingSignal>();
@@ -223,8 +228,8 @@ public class SignalWriter {
     }
 
     /**
-     * Bisects the batch if PostgreSQL certainly rejected its data. Otherwise, responds that the database is unavailable
-     * and returns false. The signals may then have been stored, because the outcome of a commit can be unknown.
+     * Bisects the batch if PostgreSQL certainly rejected its data. After any other failure, responds that the database
+     * is unavailable and returns false, although a commit whose outcome is unknown may have stored the signals.
      */
     private boolean handleFailure(List<PendingSignal> batch, Exception error) {
         var cause = error instanceof FenceException ? error.getCause() : error;
@@ -238,7 +243,7 @@ public class SignalWriter {
         return false;
     }
 
-    /** Stores each half of a rejected batch separately, to isolate the invalid signal and store all the others. */
+    /** Stores each half separately, to isolate the invalid signal. Returns false if the database was unavailable. */
     private boolean bisect(List<PendingSignal> batch, SQLException error) {
         int size = batch.size();
         if (size == 1) {
