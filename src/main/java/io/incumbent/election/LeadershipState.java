@@ -56,7 +56,7 @@ public record LeadershipState(
     public record WaitingFor(String code, String detail, Instant since, Optional<Instant> until) {}
 
     /** Returns whether the election is waiting because PostgreSQL has been promoted. */
-    public boolean awaitsPromotion() {
+    public boolean waitsAfterPromotion() {
         return waitingFor.filter(wait -> wait.code().equals("promotion")).isPresent();
     }
 

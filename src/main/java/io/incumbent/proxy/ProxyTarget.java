@@ -15,5 +15,6 @@ public interface ProxyTarget {
     /** Returns whether the work has failed, so that it should get no new requests during a handover. */
     boolean hasFailed();
 
+    /** Returns how long the application may take to stop its work. */
     Duration stopTimeout();
 }

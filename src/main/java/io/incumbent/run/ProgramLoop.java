@@ -228,7 +228,7 @@ public final class ProgramLoop {
         var remaining = snapshot.trustedFor();
         var trust = snapshot.term().map(term -> new Trust(term, remaining, now + remaining.toNanos()));
         var otherLeader = snapshot.leader().filter(leader -> !leader.instance().equals(snapshot.instance()));
-        return new ProgramEvent.Observed(trust, otherLeader.isPresent(), snapshot.awaitsPromotion());
+        return new ProgramEvent.Observed(trust, otherLeader.isPresent(), snapshot.waitsAfterPromotion());
     }
 
     private void apply(ProgramEvent event) {

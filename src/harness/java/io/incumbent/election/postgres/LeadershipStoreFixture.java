@@ -260,7 +260,7 @@ public final class LeadershipStoreFixture {
 
         public void writeHeartbeat() {
             withConnection(connection -> {
-                leadershipTable.warmUp(connection);
+                leadershipTable.writeHeartbeatAndWarmUp(connection);
                 return true;
             });
         }

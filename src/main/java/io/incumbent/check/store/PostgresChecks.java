@@ -34,7 +34,7 @@ final class PostgresChecks implements Check {
     private final CompletableFuture<Integer> redisReplicas = new CompletableFuture<>();
 
     /** Set by the check {@code postgresql.primary}. Later checks that need a primary are omitted on a standby. */
-    private boolean onStandby;
+    private boolean onReplica;
 
     /**
      * @param directConnections connects to {@code incumbent.schema.direct-url}, if that is set
@@ -97,12 +97,12 @@ final class PostgresChecks implements Check {
         var connection = session.connection();
         session.check("postgresql.version", () -> ServerChecks.version(connection));
         session.check("postgresql.primary", () -> {
-            onStandby = ServerChecks.isStandby(connection);
-            return ServerChecks.primary(connection, onStandby);
+            onReplica = ServerChecks.isStandby(connection);
+            return ServerChecks.primary(connection, onReplica);
         });
         session.check("postgresql.tls", () -> ServerChecks.tls(connection, pooled));
         session.checkAll("postgresql.durability", () -> ServerChecks.durability(connection, schema));
-        if (!onStandby) {
+        if (!onReplica) {
             session.check("postgresql.replication", () -> ReplicationChecks.replication(connection));
             if (leaseStore == LeaseStoreType.REDIS) {
                 session.check(ReplicationChecks.TIMELINE, () -> ReplicationChecks.timeline(connection));
@@ -122,14 +122,14 @@ final class PostgresChecks implements Check {
         var schemaChecks = new SchemaChecks(session, schema, searchPath, directConnections);
         schemaChecks.checkVersion(databaseId::complete);
         boolean usable = schemaChecks.isUsable();
-        if (!onStandby) {
+        if (!onReplica) {
             session.checkAll(
                     LockCheck.NAME,
                     () -> LockCheck.run(connection, group.identity().group()));
         }
         schemaChecks.checkObjects();
-        // This runs even if no pooler was detected. Pgpool-II evades detection by passing on the server's process ID.
-        if (schemaChecks.isVersionKnown() && !onStandby) {
+        // Routing is checked even if no pooler was detected, because Pgpool-II passes on the server's process ID.
+        if (schemaChecks.isVersionKnown() && !onReplica) {
             session.check("postgresql.routing", () -> PoolerChecks.routing(searchPath.appliedTo(connections), usable));
         }
         if (directConnections.isPresent()) {

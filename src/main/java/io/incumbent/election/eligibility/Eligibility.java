@@ -21,8 +21,11 @@ import java.util.function.Predicate;
  * one, because a handover ends the term of a leader that could have continued. Every {@link Ineligibility} therefore
  * prevents a handover to this instance, but only those that are {@link ForElection} prevent a bid.
  *
- * <p>Failed work does not make an instance ineligible, but ranks it last. Programs, sessions and health checks all
- * report their failures to {@link #work}. This class is thread-safe.
+ * <p>Past failures of the work, which programs, sessions and health checks report to {@link #work}, only rank this
+ * instance last. The health check of an application can also make it ineligible: for election while the application is
+ * unhealthy, and for a handover after one failed check or during the backoff that follows an unhealthy step-down.
+ *
+ * <p>This class is thread-safe.
  */
 public final class Eligibility {
 
@@ -158,7 +161,7 @@ public final class Eligibility {
             version.incrementAndGet();
         }
         if (blocksElection(before) && !blocksElection(after)) {
-            return Optional.of(new Event.ReleaseNotified()); // This event makes a standby bid.
+            return Optional.of(Event.bidNow());
         }
         return candidacyChanged ? Optional.of(new Event.Tick()) : Optional.empty();
     }

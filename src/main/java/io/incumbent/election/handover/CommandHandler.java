@@ -100,7 +100,7 @@ public final class CommandHandler {
                     .withQuoted("reason", current.get().reason().orElse("")));
         } else if (before.isPresent() && current.isEmpty()) {
             LOG.info("automatic failover resumed");
-            inbox.accept(new Event.ReleaseNotified()); // There may be no leader, so bid immediately.
+            inbox.accept(Event.bidNow()); // There may be no leader.
         }
     }
 

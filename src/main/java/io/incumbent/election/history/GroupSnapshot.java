@@ -26,7 +26,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
      *
      * @param releaseReason why the holder released the term, or empty if it has not
      * @param pause the details of maintenance mode, or empty if failover is not paused
-     * @param awaitsPromotion whether a claim may have to wait because PostgreSQL has been promoted
+     * @param waitsAfterPromotion whether a claim may have to wait because PostgreSQL has been promoted
      */
     public record TermRow(
             long term,
@@ -39,7 +39,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             Optional<Instant> releasedAt,
             Optional<String> releaseReason,
             Optional<Pause> pause,
-            boolean awaitsPromotion) {}
+            boolean waitsAfterPromotion) {}
 
     /**
      * A registered instance.

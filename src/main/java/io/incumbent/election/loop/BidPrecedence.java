@@ -40,8 +40,8 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     private final Consumer<Event> inbox;
     private volatile Polled polled = new Polled(Peers.NONE, 0);
 
-    /** When the lease of the last known leader expires. A failure before then may have interrupted that leader. */
-    private Optional<Deadline> leaderKnownUntil = Optional.empty();
+    /** When the lease of the last known leader expires. A store failure before then may have interrupted it. */
+    private Optional<Deadline> otherLeaderUntil = Optional.empty();
 
     /** When this instance first saw the lease free since there was last a leader. */
     private Optional<Long> freeSince = Optional.empty();
@@ -52,13 +52,13 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     private boolean isSuccessor;
 
     /** Whether the latest bid came before {@link #earliestBid} and was only a probe, so a real one must follow. */
-    private boolean isDeferring;
+    private boolean lastBidWasProbe;
 
     /**
      * A failure of a store that may have kept the leader from renewing.
      *
-     * @param outranked whether another instance had a better rank when the outage began. Polls cannot show this after
-     *     the outage, because all heartbeats are overdue then.
+     * @param outranked whether another instance had a better rank when the outage began. If so, this instance waits
+     *     longer after the recovery. Polls cannot show the ranks then, because all heartbeats are overdue.
      * @param recoveredAt when both stores had responded again
      */
     private record Outage(boolean outranked, Optional<Long> recoveredAt) {
@@ -111,7 +111,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
      * instance's, and is zero if there is none.
      *
      * <p>An instance that ranks last because its work has failed takes the longest delay if the best standby does not
-     * also rank last. That standby may not know of the failure yet, and may still be deferring to this instance.
+     * also rank last. That standby may not know of the failed work yet, and may still be deferring to this instance.
      */
     private Duration delayByRank(long now) {
         var known = polled;
@@ -123,9 +123,9 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         if (better.isEmpty()) {
             return Duration.ZERO;
         }
-        boolean yieldsAfterFailure =
+        boolean yieldsAfterFailedWork =
                 own.failures().ranksLast(interval) && !better.last().failures().ranksLast(interval);
-        int steps = yieldsAfterFailure ? MAX_STEPS : Math.min(better.size() - 1, MAX_STEPS);
+        int steps = yieldsAfterFailedWork ? MAX_STEPS : Math.min(better.size() - 1, MAX_STEPS);
         return FIRST_DELAY.plus(DELAY_STEP.multipliedBy(steps));
     }
 
@@ -135,24 +135,33 @@ public final class BidPrecedence implements TransitionListener, PollListener {
 
     @Override
     public Optional<Deadline> wakeAt(Role role, long now) {
-        return isDeferring && freeSince.isPresent() ? earliestBid(now) : Optional.empty();
+        return lastBidWasProbe && freeSince.isPresent() ? earliestBid(now) : Optional.empty();
     }
 
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
         if (before instanceof Role.Standby && step.role() instanceof Role.Bidding) {
-            isDeferring = !mayBid(now);
+            lastBidWasProbe = !mayBid(now);
         }
         observeStores(event, now);
-        if (Deadline.isDue(outage.flatMap(this::resumeDeadline), now)) {
-            outage = Optional.empty(); // The previous leader has had its time to resume.
-        }
+        endOutageAfterResumeWindow(now);
         if (step.role() instanceof Role.Leader) {
-            onLeader(/* leaseExpiry= */ new Deadline(now)); // There is no other leader for a failure to interrupt.
+            onElected();
+        } else {
+            bidIfWaitIsOver(step.role(), now);
+        }
+    }
+
+    private void endOutageAfterResumeWindow(long now) {
+        if (Deadline.isDue(outage.flatMap(this::resumeDeadline), now)) {
             outage = Optional.empty();
-        } else if (Deadline.isDue(wakeAt(step.role(), now), now)) {
-            isDeferring = false;
-            inbox.accept(new Event.ReleaseNotified()); // The wait is over, and this event makes a standby bid.
+        }
+    }
+
+    private void bidIfWaitIsOver(Role role, long now) {
+        if (Deadline.isDue(wakeAt(role, now), now)) {
+            lastBidWasProbe = false;
+            inbox.accept(Event.bidNow());
         }
     }
 
@@ -160,13 +169,13 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     private void observeStores(Event event, long now) {
         switch (event) {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
-            when rejected.holder().record().isPresent() -> onLeader(Deadline.after(rejected.remaining(), now));
+            when rejected.holder().record().isPresent() -> onOtherLeader(Deadline.after(rejected.remaining(), now));
             // Despite its name, Reserved is also the response to every probe that finds the lease free.
             case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
                 freeSince = freeSince.or(() -> Optional.of(now));
             case Event.LeaseResponded(var _, var _, LeaseResponse.Failed _),
-                    Event.TermResponded(var _, var _, TermResponse.Failed _) -> onFailure(now);
-            case Event.TermRead(var _, var response) when response == ReadResponse.FAILED -> onFailure(now);
+                    Event.TermResponded(var _, var _, TermResponse.Failed _) -> onStoreFailure(now);
+            case Event.TermRead(var _, var response) when response == ReadResponse.FAILED -> onStoreFailure(now);
             // The read has succeeded. A standby sends it only after the lease store has responded, so both stores work.
             case Event.TermRead _ -> outage = outage.map(it -> it.recoveredBy(now));
             case Event.ReleaseNotified(boolean reservedForSelf, var _) -> isSuccessor |= reservedForSelf;
@@ -174,15 +183,22 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         }
     }
 
-    private void onLeader(Deadline leaseExpiry) {
-        leaderKnownUntil = Optional.of(leaseExpiry);
+    private void onOtherLeader(Deadline leaseExpiry) {
+        otherLeaderUntil = Optional.of(leaseExpiry);
         freeSince = Optional.empty();
         isSuccessor = false;
     }
 
+    private void onElected() {
+        otherLeaderUntil = Optional.empty();
+        freeSince = Optional.empty();
+        isSuccessor = false;
+        outage = Optional.empty();
+    }
+
     /** Begins an outage if there may be a leader to interrupt, or marks the current outage as not recovered. */
-    private void onFailure(long now) {
-        if (outage.isPresent() || Deadline.isPending(leaderKnownUntil, now)) {
+    private void onStoreFailure(long now) {
+        if (outage.isPresent() || Deadline.isPending(otherLeaderUntil, now)) {
             boolean outranked =
                     outage.map(Outage::outranked).orElse(delayByRank(now).isPositive());
             outage = Optional.of(new Outage(outranked, Optional.empty()));

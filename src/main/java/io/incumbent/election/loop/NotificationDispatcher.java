@@ -41,6 +41,6 @@ public record NotificationDispatcher(
      */
     public void onMessagesMissed() {
         listeners.forEach(listener -> listener.onNotification(new Notification.CommandIssued()));
-        inbox.accept(new Event.ReleaseNotified());
+        inbox.accept(Event.bidNow());
     }
 }

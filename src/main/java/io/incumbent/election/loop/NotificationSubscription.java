@@ -8,7 +8,7 @@ package io.incumbent.election.loop;
 public interface NotificationSubscription extends PeriodicTask {
 
     /** Returns whether notifications are known not to arrive at the moment. */
-    default boolean isInterrupted() {
+    default boolean isDisconnected() {
         return false;
     }
 

@@ -4,6 +4,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
@@ -95,7 +96,7 @@ public final class LeadershipStore implements TermStore {
     @Override
     public boolean prepareClaim() {
         // Return the pooled connection, which a bid may need, before opening the read-back connection.
-        return connections.run(leadershipTable::warmUp)
+        return connections.run(leadershipTable::writeHeartbeatAndWarmUp)
                 && connections.call(() -> readBackConnection.openInAdvance(this::reachesPrimary));
     }
 
@@ -232,34 +233,41 @@ public final class LeadershipStore implements TermStore {
         connections.runWithRetry(connection -> pollQuery.rejectCommand(connection, commandId, reason));
     }
 
+    /** The heartbeat is written even if the state of the work cannot be saved. */
     @Override
     public void writeHeartbeat() {
         connections.updateWithRetry(Operation.HEARTBEAT, connection -> {
             try {
-                saveFailures(connection);
+                saveWorkState(connection);
             } finally {
-                leadershipTable.warmUp(connection); // Its dummy claim writes the heartbeat, even if saving has failed.
+                leadershipTable.writeHeartbeatAndWarmUp(connection);
             }
         });
     }
 
-    /**
-     * Saves the failures, the crashes and the progress of the work. A crash can be recorded only once the next leader
-     * has been elected and the crashed instance has been restarted. Both events change an instance's eligibility
-     * version, so the search for crashes is skipped while that version is unchanged.
-     */
-    private void saveFailures(Connection connection) throws SQLException {
+    private void saveWorkState(Connection connection) throws SQLException {
         var eligibility = instanceTable.advertisement().eligibility();
+        // The progress is stored with the failures that precede it. Read it first, so that all of them are saved.
         var progress = eligibility.work().current().progress();
         failureTable.save(connection);
-        long version = eligibility.version();
-        if (version != crashesSavedAtVersion && eligibility.work().state().isPresent()) {
-            failureTable.saveCrashes(connection);
-            crashesSavedAtVersion = version;
-        }
+        saveCrashes(connection, eligibility);
         if (progress.isPresent() && !progress.equals(savedProgress)) {
             failureTable.saveProgress(connection, progress.get());
             savedProgress = progress;
+        }
+    }
+
+    /**
+     * Records crashes of instances with work. A crash is known once the next leader has been elected and the crashed
+     * instance has been restarted. The instance to which the later of these events happens sees its own eligibility
+     * version change, so the search is skipped while that version is unchanged.
+     */
+    private void saveCrashes(Connection connection, Eligibility eligibility) throws SQLException {
+        long version = eligibility.version();
+        boolean hasWork = eligibility.work().state().isPresent();
+        if (version != crashesSavedAtVersion && hasWork) {
+            failureTable.saveCrashes(connection);
+            crashesSavedAtVersion = version;
         }
     }
 

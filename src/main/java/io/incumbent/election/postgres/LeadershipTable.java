@@ -149,7 +149,7 @@ record LeadershipTable(
      *
      * @return false if this instance is cordoned, so a real claim would be rejected
      */
-    boolean warmUp(Connection connection) throws SQLException {
+    boolean writeHeartbeatAndWarmUp(Connection connection) throws SQLException {
         var unusedBid = new Bid(identity.instance(), 0);
         var response = claim(connection, "", unusedBid, Term.NONE, Continuity.NONE);
         release(connection, unusedBid, EndReason.EXPIRED, Optional.empty());

@@ -28,7 +28,7 @@ record CandidateTransitions(
             case Event.Tick _ when role.giveUpAt().hasPassed(now) -> stepDownTransitions.abandonCandidacy(role, now);
             // After a PostgreSQL promotion, a claim can take a whole TTL, and eligibility can change in that time.
             case Event.Tick(var eligible)
-            when !eligible && role instanceof Claiming claiming && claiming.awaitsPromotion() ->
+            when !eligible && role instanceof Claiming claiming && claiming.waitsAfterPromotion() ->
                 stepDownTransitions.abandonCandidacy(role, now);
             case Event.Tick _ -> retryIfDue(role, now);
             case Event.LeaseResponded(var bid, var sentAt, var response)
@@ -258,7 +258,7 @@ record CandidateTransitions(
     private Step retryIfDue(Candidate role, long now) {
         return switch (role) {
             case Claiming claiming
-            when Deadline.isDue(claiming.retryAt(), now) && claiming.awaitsPromotion() ->
+            when Deadline.isDue(claiming.retryAt(), now) && claiming.waitsAfterPromotion() ->
                 Step.to(
                         claiming.withSchedule(deadlines.responseDeadline(claiming.leaseTrust(), now), Optional.empty()),
                         new AcquireLease(

@@ -41,11 +41,11 @@ public sealed interface Event {
         public ReleaseNotified(Bid released) {
             this(false, Optional.of(released));
         }
+    }
 
-        /** Makes a standby bid, whether or not a notification has arrived. */
-        public ReleaseNotified() {
-            this(false);
-        }
+    /** Returns the event that makes a standby bid without waiting, as it would after a release. */
+    static Event bidNow() {
+        return new ReleaseNotified(/* isSuccessor= */ false);
     }
 
     record LeaseResponded(Bid bid, long sentAt, LeaseResponse response) implements Event {}

@@ -129,7 +129,7 @@ public sealed interface Role {
             implements Candidate {
 
         /** Returns whether PostgreSQL has been promoted, and this bid cannot yet rule out a leader of a lost term. */
-        public boolean awaitsPromotion() {
+        public boolean waitsAfterPromotion() {
             return continuity.unconfirmed().isPresent();
         }
 

@@ -78,7 +78,7 @@ public final class RedisSubscription implements NotificationSubscription {
     }
 
     @Override
-    public boolean isInterrupted() {
+    public boolean isDisconnected() {
         return interrupted;
     }
 

@@ -61,7 +61,7 @@ enum Blocker {
         if (term.get().pause().isPresent() && term.get().releasedAt().isEmpty()) {
             return Optional.of(PAUSED);
         }
-        return term.get().awaitsPromotion() ? Optional.of(PROMOTION) : Optional.empty();
+        return term.get().waitsAfterPromotion() ? Optional.of(PROMOTION) : Optional.empty();
     }
 
     String code() {

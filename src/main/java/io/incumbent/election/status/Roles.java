@@ -8,6 +8,7 @@ import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.InstanceStatus.Role;
+import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +108,7 @@ public final class Roles {
         var age = heartbeatAge(row);
         boolean stale = age.compareTo(staleAfter) > 0;
         boolean showsError = role == Role.STORE_ERROR || (role == Role.NO_HEARTBEAT && keepsStoreError(row));
-        var storeError = row.storeError().filter(_ -> showsError);
+        var storeError = showsError ? row.storeError() : Optional.<StoreError>empty();
         var label = role == Role.STORE_ERROR
                 ? storeError.map(it -> it.storeName() + " error: " + it.code()).orElseThrow()
                 : role.label();

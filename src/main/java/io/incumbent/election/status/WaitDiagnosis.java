@@ -91,7 +91,7 @@ public final class WaitDiagnosis implements TransitionListener {
     private Optional<Rejection> rejectionAfter(Event event, Role role, long now) {
         // A granted lease normally clears the last rejection. However, a candidate that waits after a promotion of
         // PostgreSQL keeps renewing its lease, and these grants do not mean that the wait is over.
-        boolean awaitsPromotion = role instanceof Role.Claiming claiming && claiming.awaitsPromotion();
+        boolean waitsAfterPromotion = role instanceof Role.Claiming claiming && claiming.waitsAfterPromotion();
         return switch (event) {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
                 Optional.of(leaseRejection(rejected, now));
@@ -101,7 +101,7 @@ public final class WaitDiagnosis implements TransitionListener {
             case Event.TermResponded(var _, var _, TermResponse.Inherited response) ->
                 Optional.of(new Rejection(Code.PROMOTION, PROMOTION, Deadline.after(response.remaining(), now)))
                         .filter(rejection -> !rejection.expiresAt().hasPassed(now));
-            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _) when awaitsPromotion -> lastRejection;
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _) when waitsAfterPromotion -> lastRejection;
             case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _),
                     Event.TermResponded(var _, var _, TermResponse.Granted _),
                     // A reservation means that the designated successor is about to take over.

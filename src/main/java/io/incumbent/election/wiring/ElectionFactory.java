@@ -126,7 +126,7 @@ public final class ElectionFactory {
         BooleanSupplier canTakeOver = () -> eligibility.forElection().isEmpty()
                 && operators.pause().isEmpty()
                 && databaseGuard.filter(OtherDatabaseGuard::isDeferring).isEmpty();
-        BooleanSupplier missesRequests = () -> timing.ridesThroughDatabaseOutage() && subscription.isInterrupted();
+        BooleanSupplier missesRequests = () -> timing.ridesThroughDatabaseOutage() && subscription.isDisconnected();
         var consent = consentCalls.map(
                 it -> new ConsentDriver(timing, ticker, it, outlook.orElseThrow(), canTakeOver, missesRequests));
         var notifier = new LeadershipNotifier();

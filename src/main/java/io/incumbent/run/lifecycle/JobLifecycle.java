@@ -88,7 +88,7 @@ public record JobLifecycle(
         var nextCheck = Deadline.after(CHECK_INTERVAL, now);
         return switch (event) {
             case Observed observed -> {
-                var deadline = waiting.deadline().afterObservation(observed.awaitsPromotion(), now);
+                var deadline = waiting.deadline().afterObservation(observed.waitsAfterPromotion(), now);
                 yield checkOrGiveUp(waiting.withDeadline(deadline), goal, observed, now);
             }
             case RunsChecked(RunDecision.Recorded recorded) -> prepareStart(recorded, goal);

@@ -16,9 +16,9 @@ public sealed interface ProgramEvent {
      *
      * @param trust the validity period, or empty if this instance is not the verified leader
      * @param otherLeader whether another instance is known to be the leader
-     * @param awaitsPromotion whether the election is waiting because PostgreSQL has been promoted
+     * @param waitsAfterPromotion whether the election is waiting because PostgreSQL has been promoted
      */
-    record Observed(Optional<Trust> trust, boolean otherLeader, boolean awaitsPromotion) implements ProgramEvent {
+    record Observed(Optional<Trust> trust, boolean otherLeader, boolean waitsAfterPromotion) implements ProgramEvent {
 
         Optional<Trust> trustIn(Term term) {
             return trust.filter(current -> current.term().equals(term));

@@ -58,7 +58,7 @@ class GroupPollerTest {
         polls.get(0).accept(ActiveCommands.NONE);
 
         assertThat(eligibility.forElection()).contains(new Ineligibility.Cordoned());
-        assertThat(events).doesNotContain(new Event.ReleaseNotified());
+        assertThat(events).doesNotContain(Event.bidNow());
     }
 
     @Test

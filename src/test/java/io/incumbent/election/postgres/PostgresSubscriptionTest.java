@@ -103,7 +103,7 @@ class PostgresSubscriptionTest {
         assertThat(received)
                 .containsExactly(
                         new Notification.CommandIssued(),
-                        new Event.ReleaseNotified(),
+                        Event.bidNow(),
                         new Notification.CommandIssued(),
                         new Event.ReleaseNotified(true));
     }
@@ -111,7 +111,7 @@ class PostgresSubscriptionTest {
     /** After messages may have been missed, the instance must poll for operator commands and bid. */
     private void assertCatchesUp() throws InterruptedException {
         assertThat(received.poll(1, MINUTES)).isEqualTo(new Notification.CommandIssued());
-        assertThat(received.poll(1, MINUTES)).isEqualTo(new Event.ReleaseNotified());
+        assertThat(received.poll(1, MINUTES)).isEqualTo(Event.bidNow());
     }
 
     private void handOverToThisInstance() {

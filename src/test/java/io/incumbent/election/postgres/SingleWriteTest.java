@@ -37,7 +37,7 @@ class SingleWriteTest {
         try (var connection = new LoginDriver().connect(fixture.url, properties)) {
             WRITES.clear();
 
-            fixture.instance("a").leadershipTable.warmUp(connection);
+            fixture.instance("a").leadershipTable.writeHeartbeatAndWarmUp(connection);
 
             assertThat(WRITES)
                     .map(write -> write.length)

@@ -263,8 +263,7 @@ class ElectionTest {
 
     @Test
     void bidsWithinTenMillisecondsOfNotification() {
-        var standby =
-                (Standby) ELECTION.next(STANDBY, new ReleaseNotified(), NOW).role();
+        var standby = (Standby) ELECTION.next(STANDBY, Event.bidNow(), NOW).role();
 
         assertThat(standby.bidAt().remaining(NOW)).isLessThanOrEqualTo(duration("0.01s"));
         var step = ELECTION.next(standby, new Tick(), standby.bidAt().nanos());
@@ -301,7 +300,7 @@ class ElectionTest {
 
     @Test
     void remembersNotificationThatArrivesDuringBid() {
-        var notified = ELECTION.next(BIDDING, new ReleaseNotified(), NOW).role();
+        var notified = ELECTION.next(BIDDING, Event.bidNow(), NOW).role();
 
         var standby =
                 (Standby) ELECTION.next(notified, leaseRejected(OUR_BID), NOW).role();
@@ -313,7 +312,7 @@ class ElectionTest {
     void formerLeaderIgnoresReleaseNotificationDuringCooldown() {
         var standby =
                 ELECTION.next(RELEASING_LEASE, new LeaseReleased(OUR_BID), NOW).role();
-        standby = ELECTION.next(standby, new ReleaseNotified(), after("0.001s")).role();
+        standby = ELECTION.next(standby, Event.bidNow(), after("0.001s")).role();
 
         assertThat(standby).isInstanceOfSatisfying(Standby.class, role -> assertThat(
                         role.notBefore().remaining(NOW))
@@ -332,7 +331,7 @@ class ElectionTest {
         role = ELECTION.next(role, leaseReserved(role.bid(), "2s"), after("0.13s"))
                 .role();
 
-        var notified = ELECTION.next(role, new ReleaseNotified(), after("0.2s")).role();
+        var notified = ELECTION.next(role, Event.bidNow(), after("0.2s")).role();
 
         assertThat(notified.wakeAt()).isEqualTo(role.wakeAt());
     }
@@ -414,8 +413,8 @@ class ElectionTest {
                 .role();
         assertThat(rejected.bidAt().remaining(NOW)).isGreaterThanOrEqualTo(Timing.MIN_REQUEST_INTERVAL);
 
-        var notified = (Role.Standby)
-                ELECTION.next(rejected, new Event.ReleaseNotified(), NOW).role();
+        var notified =
+                (Role.Standby) ELECTION.next(rejected, Event.bidNow(), NOW).role();
 
         assertThat(notified.bidAt().remaining(NOW))
                 .isBetween(Timing.MIN_INTERVAL_IF_NOTIFIED, Timing.MIN_REQUEST_INTERVAL);

@@ -7,7 +7,6 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.protocol.Command.ReleaseLease;
 import io.incumbent.election.protocol.Command.ReleaseTerm;
 import io.incumbent.election.protocol.Event.Drained;
-import io.incumbent.election.protocol.Event.ReleaseNotified;
 import io.incumbent.election.protocol.Event.StopRequested;
 import io.incumbent.election.protocol.Event.TermReleased;
 import io.incumbent.election.protocol.Role.Claiming;
@@ -85,7 +84,7 @@ class ReservationTest {
      */
     @Test
     void notificationDuringBidShortensWait() {
-        var notified = ELECTION.next(BIDDING, new ReleaseNotified(), NOW).role();
+        var notified = ELECTION.next(BIDDING, Event.bidNow(), NOW).role();
 
         var role = (Standby)
                 ELECTION.next(notified, leaseReserved(OUR_BID, "2s"), NOW).role();

@@ -21,7 +21,6 @@ import io.incumbent.election.protocol.Event.ClockJumped;
 import io.incumbent.election.protocol.Event.Drained;
 import io.incumbent.election.protocol.Event.HolderMismatch;
 import io.incumbent.election.protocol.Event.LeaseReleased;
-import io.incumbent.election.protocol.Event.ReleaseNotified;
 import io.incumbent.election.protocol.Event.StepDownRequested;
 import io.incumbent.election.protocol.Event.StopRequested;
 import io.incumbent.election.protocol.Event.TakeoverResult;
@@ -100,11 +99,11 @@ class TransitionTableTest {
         transition(STANDBY, new StopRequested(), "0s", Stopped.class);
         addIgnoredEvents(
                 STANDBY, new Tick(), STEP_DOWN, MISMATCH, verified(OUR_BID, OUR_RECORD), verificationFailed(OUR_BID));
-        addIgnoredEvents(COOLING_DOWN, new ReleaseNotified(), new Tick());
+        addIgnoredEvents(COOLING_DOWN, Event.bidNow(), new Tick());
         transition(COOLING_DOWN, new Tick(), "3s", Bidding.class, AcquireLease.class);
         addLateGrantTransitions(STANDBY, OUR_BID);
         addIgnoredCompletions(STANDBY);
-        transition(STANDBY, new ReleaseNotified(), "0s", Standby.class);
+        transition(STANDBY, Event.bidNow(), "0s", Standby.class);
         transition(STANDBY, termRead(OUR_BID), "0s", Standby.class);
         addIgnoredEvents(STANDBY, new ClockJumped(), leaseRead(OUR_BID), termReadFailed(OUR_BID));
     }
@@ -117,7 +116,7 @@ class TransitionTableTest {
         transition(BIDDING, leaseReserved(OUR_BID, "2s"), "0s", Standby.class, Command.ReadTerm.class);
         transition(BIDDING, termRead(OUR_BID), "0s", Bidding.class);
         addIgnoredEvents(BIDDING, leaseRead(OUR_BID), termReadFailed(OUR_BID));
-        transition(BIDDING, new ReleaseNotified(), "0s", Bidding.class);
+        transition(BIDDING, Event.bidNow(), "0s", Bidding.class);
         transition(BIDDING, leaseFailed(OUR_BID), "0s", SteppingDown.class, ReleaseLease.class);
         addIgnoredEvents(
                 BIDDING, termGranted(OUR_BID, NOW), termRejected(OUR_BID, "5s"), verified(OUR_BID, OUR_RECORD));
@@ -142,7 +141,7 @@ class TransitionTableTest {
                 leaseRejected(OUR_BID),
                 leaseFailed(OUR_BID),
                 verified(OUR_BID, OUR_RECORD));
-        addIgnoredEvents(CLAIMING, new ReleaseNotified(), leaseRead(OUR_BID), termRead(OUR_BID));
+        addIgnoredEvents(CLAIMING, Event.bidNow(), leaseRead(OUR_BID), termRead(OUR_BID));
         addCommonCandidateTransitions(CLAIMING, ReleaseTerm.class);
     }
 
@@ -158,8 +157,7 @@ class TransitionTableTest {
                 termGranted(OUR_BID, NOW),
                 termRejected(OUR_BID, "5s"),
                 verified(OUR_BID, OUR_RECORD));
-        addIgnoredEvents(
-                STORING, new ReleaseNotified(), leaseRead(OUR_BID), termRead(OUR_BID), leaseReserved(OUR_BID, "2s"));
+        addIgnoredEvents(STORING, Event.bidNow(), leaseRead(OUR_BID), termRead(OUR_BID), leaseReserved(OUR_BID, "2s"));
         addCommonCandidateTransitions(STORING, ReleaseTerm.class);
     }
 
@@ -179,7 +177,7 @@ class TransitionTableTest {
                 leaseRejected(OUR_BID),
                 termGranted(OUR_BID, NOW),
                 termRejected(OUR_BID, "5s"));
-        addIgnoredEvents(VERIFYING, new ReleaseNotified(), leaseRead(OUR_BID), termRead(OUR_BID));
+        addIgnoredEvents(VERIFYING, Event.bidNow(), leaseRead(OUR_BID), termRead(OUR_BID));
         addCommonCandidateTransitions(VERIFYING, ReleaseTerm.class);
     }
 
@@ -203,7 +201,7 @@ class TransitionTableTest {
         addIgnoredEvents(
                 LEADER,
                 new Tick(),
-                new ReleaseNotified(),
+                Event.bidNow(),
                 new HolderMismatch(OLD_BID, Optional.of(HIGHER_TERM_RECORD)),
                 verified(OUR_BID, HIGHER_TERM_RECORD),
                 verificationFailed(OUR_BID));
@@ -250,7 +248,7 @@ class TransitionTableTest {
             addIgnoredEvents(
                     role,
                     new Tick(),
-                    new ReleaseNotified(),
+                    Event.bidNow(),
                     STEP_DOWN,
                     MISMATCH,
                     verified(OUR_BID, OUR_RECORD),
@@ -259,7 +257,7 @@ class TransitionTableTest {
     }
 
     private static void addStoppedTransitions() {
-        addIgnoredEvents(STOPPED, new Tick(), new ReleaseNotified(), STEP_DOWN, new StopRequested(), MISMATCH);
+        addIgnoredEvents(STOPPED, new Tick(), Event.bidNow(), STEP_DOWN, new StopRequested(), MISMATCH);
         addIgnoredEvents(
                 STOPPED,
                 verified(OUR_BID, OUR_RECORD),

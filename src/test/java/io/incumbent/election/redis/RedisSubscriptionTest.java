@@ -162,7 +162,7 @@ class RedisSubscriptionTest {
         awaitSubscribed();
 
         await().until(() -> !events.isEmpty());
-        assertThat(events).containsExactly(new Event.ReleaseNotified());
+        assertThat(events).containsExactly(Event.bidNow());
     }
 
     /** Names this instance as the successor, because resubscribing alone produces an event without a successor. */

@@ -256,7 +256,7 @@ final class PromotionScripts {
 
     private boolean allReportPromotion(SimulatedInstance except) {
         return recovery.runningInstances().stream()
-                .allMatch(it -> it == except || it.state().awaitsPromotion());
+                .allMatch(it -> it == except || it.state().waitsAfterPromotion());
     }
 
     private boolean hasLeader() {

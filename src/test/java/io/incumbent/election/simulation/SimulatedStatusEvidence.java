@@ -124,7 +124,7 @@ final class SimulatedStatusEvidence {
                 row.releasedAt(),
                 row.releaseReason(),
                 row.pause(),
-                row.awaitsPromotion());
+                row.waitsAfterPromotion());
     }
 
     private InstanceRow instanceRow(Heartbeat heartbeat) {

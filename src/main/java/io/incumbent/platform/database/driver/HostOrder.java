@@ -15,14 +15,15 @@ import org.postgresql.hostchooser.HostRequirement;
 import org.postgresql.util.HostSpec;
 
 /**
- * Orders PostgreSQL hosts by the outcome of their last login. After one failed login to the primary, the driver starts
- * over with the first host in the URL. If that host does not respond, a caller with a short timeout never gets past it.
+ * Orders PostgreSQL hosts by the outcome of their last login. Without this class, one failed login to the primary would
+ * make the driver start over with the first host in the URL. If that host did not respond, a caller with a short
+ * timeout would never reach the primary.
  *
  * <p>The order is:
  *
  * <ol>
- *   <li>Hosts that have worked before and whose last login was answered with an error. Such a host is probably still
- *       the primary, so it also precedes a host that has accepted a login.
+ *   <li>Hosts that have worked before and whose last login was rejected. An error such as "too many connections" shows
+ *       that the host is up, and does not mean that it was demoted, so it is tried again first.
  *   <li>The other hosts that respond, in the driver's order.
  *   <li>Hosts that did not respond. The one that timed out most recently is last.
  * </ol>
