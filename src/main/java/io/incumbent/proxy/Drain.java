@@ -13,6 +13,9 @@ import java.time.Duration;
  *
  * <p>An occasional long request uses up its stop timeout in the first phase, so new requests are held only briefly. If
  * clients send long requests continuously, the second phase lasts almost a whole stop timeout.
+ *
+ * <p>Held requests wait in a bounded queue, in this proxy and in each standby's proxy. When any queue is half full, the
+ * drain aborts requests sooner to avoid an overflow.
  */
 record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget target) {
 
@@ -27,7 +30,7 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
                 || sent.inProgress(now).stream().allMatch(it -> it.wasSentAfter(startedAt));
     }
 
-    /** Returns whether the second phase is over, and then closes the streams. */
+    /** Aborts overdue requests. If the second phase is over, closes the streams and returns true. */
     boolean tryFinish(long now) {
         abortOverdue(now);
         boolean over = target.hasEnded()
@@ -38,23 +41,23 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
         return over;
     }
 
-    /**
-     * Aborts long requests, which would keep the application from stopping gracefully. A GET request is aborted at the
-     * stop timeout, or earlier if a queue of held requests is half full. Any other request may change data, and an
-     * abort hides the outcome from its client. It may therefore exceed the stop timeout until a queue is half full,
-     * unless its response may be endless.
-     */
+    /** Aborts long requests, which would keep the application from stopping gracefully. */
     void abortOverdue(long now) {
-        boolean halfFull = exchanges.isAnyQueueHalfFull(now);
+        boolean queueHalfFull = exchanges.isAnyQueueHalfFull(now);
         for (var request : sent.inProgress(now)) {
-            var exchange = request.exchange();
-            boolean overdue = request.isOlderThan(target.stopTimeout(), now);
-            boolean abort = exchange.request().hasMethod(HttpMethod.GET)
-                    ? overdue || (halfFull && request.isOlderThan(MIN_AGE_TO_ABORT, now))
-                    : overdue && (halfFull || exchange.response().mayBeEndless());
-            if (abort) {
-                exchange.fail(Rejection.NO_RESPONSE, "the handover could not wait any longer");
+            if (shouldAbort(request, queueHalfFull, now)) {
+                request.exchange().fail(Rejection.NO_RESPONSE, "the handover could not wait any longer");
             }
         }
+    }
+
+    private boolean shouldAbort(SentRequests.Sent request, boolean queueHalfFull, long now) {
+        var exchange = request.exchange();
+        boolean overdue = request.isOlderThan(target.stopTimeout(), now);
+        if (exchange.request().hasMethod(HttpMethod.GET)) {
+            return overdue || (queueHalfFull && request.isOlderThan(MIN_AGE_TO_ABORT, now));
+        }
+        // Any other request may change data, and an abort hides the outcome from its client, so it is a last resort.
+        return overdue && (queueHalfFull || exchange.response().mayBeEndless());
     }
 }

@@ -43,7 +43,7 @@ class SampleMetersTest {
     }
 
     @Test
-    void reportsFailingWorkOfTheLeaderOnceTheSampleHasExpired() {
+    void reportsFailingGroupOfTheLeaderOnceTheSampleHasExpired() {
         var term = Optional.of(new Term(7));
         var meter = new WorkMeter(registry, clock::get, () -> term, _ -> true);
         meter.update(WorkSnapshot.NONE);

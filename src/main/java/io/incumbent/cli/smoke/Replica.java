@@ -74,7 +74,7 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
     }
 
     /** Returns whether the status of the group says that its work is failing. */
-    boolean reportsFailingWork() {
+    boolean reportsFailingGroup() {
         return status.path("work").path("failing").asBoolean();
     }
 

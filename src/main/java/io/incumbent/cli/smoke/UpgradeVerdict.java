@@ -54,9 +54,10 @@ final class UpgradeVerdict {
         if (describedFailures.size() >= FAILURE_LIMIT) {
             return new Result.Failed("the new version keeps failing: " + String.join("; ", describedFailures));
         }
-        // A failure that does not end a term has no description, and shows only in the instances' counters.
+        // The status covers the whole group, so blame the new version only if one of its own replicas has failed.
         boolean unrecovered =
-                failures.anyReplicaHasFailed() && replicas.stream().anyMatch(Replica::reportsFailingWork);
+                failures.anyReplicaHasFailed() && replicas.stream().anyMatch(Replica::reportsFailingGroup);
+        // A failure that does not end a term has no description, and shows only in the instances' counters.
         if (unrecovered && failures.reportedCount() >= FAILURE_LIMIT) {
             return new Result.Failed("the new version keeps failing. Run 'incumbent status' to see the causes.");
         }
@@ -122,13 +123,19 @@ final class UpgradeVerdict {
                 "the new version has not been stable for " + DurationText.of(stableTime) + " yet" + latestFailure());
     }
 
+    /** Returns whether a pod of the window may still be healthy, because it did not respond or is between runs. */
+    private static boolean hasPossiblyHealthyPod(Window window, List<Replica> replicas) {
+        return replicas.stream()
+                .filter(replica ->
+                        window.incarnations().containsKey(replica.pod().uid()))
+                .anyMatch(replica -> !replica.responded() || replica.isBetweenRuns());
+    }
+
     /** Keeps waiting, unless the new pods have been failing for too long. */
     private Result judgeWithoutWork(List<Replica> replicas) {
-        // A pod that did not respond or is between runs may still be healthy. The window survives only with such a pod.
-        window = window.filter(open -> replicas.stream()
-                .filter(replica -> !replica.responded() || replica.isBetweenRuns())
-                .anyMatch(
-                        replica -> open.incarnations().containsKey(replica.pod().uid())));
+        if (window.isPresent() && !hasPossiblyHealthyPod(window.get(), replicas)) {
+            window = Optional.empty();
+        }
         if (replicas.isEmpty()) {
             return new Result.Pending("there is no pod of the new version");
         }

@@ -143,7 +143,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         var scheduled = extraPolls.isEmpty()
                 ? nextPoll
                 : extraPolls.getFirst().later(notBefore).earlier(nextPoll);
-        return handover.pollFrom()
+        return handover.notificationOverdueAt()
                 .map(from -> from.later(notBefore).earlier(scheduled))
                 .orElse(scheduled);
     }

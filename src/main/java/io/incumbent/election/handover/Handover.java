@@ -61,7 +61,7 @@ public final class Handover implements TransitionListener, NotificationListener,
             ElectionStores stores,
             ClaimPreparation preparation,
             Releases releases,
-            Consumer<Runnable> departure) {
+            Consumer<Runnable> announceDeparture) {
         this.timing = timing;
         this.ticker = ticker;
         this.currentRole = currentRole;
@@ -69,7 +69,7 @@ public final class Handover implements TransitionListener, NotificationListener,
         this.threads = threads;
         this.releases = releases;
         var executor = new HandoverExecutor(
-                identity, threads, advertisement, inbox, stores, preparation, departure, this::handle);
+                identity, threads, advertisement, inbox, stores, preparation, announceDeparture, this::handle);
         this.driver = new HandoverDriver(identity, timing, ticker, threads, currentRole, executor);
         this.trustedUntil = new Deadline(ticker.nanos());
     }
@@ -182,7 +182,7 @@ public final class Handover implements TransitionListener, NotificationListener,
      * If this instance expects a notification, returns the time at which it is overdue and PostgreSQL must be polled
      * instead. A leader expects its successor's reply, and a nominee expects the release of the term.
      */
-    Optional<Deadline> pollFrom() {
+    Optional<Deadline> notificationOverdueAt() {
         if (driver.state().phase() instanceof Phase.AwaitingReply awaiting) {
             return Optional.of(Deadline.after(HandoverMachine.RESEND_INTERVAL, awaiting.sentAt()));
         }

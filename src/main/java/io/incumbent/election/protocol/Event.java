@@ -52,10 +52,13 @@ public sealed interface Event {
 
     record TermResponded(Bid bid, long sentAt, TermResponse response) implements Event {}
 
+    /** The response to {@link Command.ReadLease}. */
     record LeaseRead(Bid bid, ReadResponse response) implements Event {}
 
+    /** The response to {@link Command.ReadTerm}. */
     record TermRead(Bid bid, ReadResponse response) implements Event {}
 
+    /** The response to {@link Command.Verify}. */
     record Verified(Bid bid, VerifyResponse response) implements Event {}
 
     /** The fenced work of this bid has finished, or the drain timed out. */

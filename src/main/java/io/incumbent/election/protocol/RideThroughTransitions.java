@@ -82,8 +82,9 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
      */
     private Leader onTermFailed(Leader role, long now) {
         var state = role.rideThrough();
+        long firstNumber = state.lastNumber() + 1; // The number of its first request identifies the outage.
         var phase = state.phase() instanceof Inactive
-                ? new AwaitingLease(state.lastNumber() + 1, role.termTrust(), nextPoll(now))
+                ? new AwaitingLease(firstNumber, role.termTrust(), nextPoll(now))
                 : state.phase();
         return role.withRideThrough(
                 state.withKnown(state.known().map(KnownInstances::interrupted)).withPhase(phase));
@@ -107,12 +108,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         var missing = known.stream()
                 .filter(instance -> !hasConsented(instance, role, replies))
                 .toList();
-        // Consent applies to one request, but a veto applies to the whole outage, which firstNumber identifies.
-        var vetoedBy = replies.stream()
-                .filter(reply ->
-                        reply.equals(new ConsentReply.Veto(reply.instance(), role.bid(), awaiting.firstNumber())))
-                .map(ConsentReply::instance)
-                .findFirst();
+        var vetoedBy = findVeto(replies, role, awaiting);
         var offered = awaiting.offeredTrust();
         boolean lacksConsent = !missing.isEmpty()
                 || vetoedBy.isPresent()
@@ -121,15 +117,36 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
             return withPhase(
                     role, new AwaitingConsent(awaiting.firstNumber(), offered, awaiting.repeatAt(), missing, vetoedBy));
         }
-        // Trust the term until the offered time, but not beyond the lease that the replicas have, or the outage limit.
-        var acknowledged = read.acknowledgment()
-                .limit(offered, read.sentAt(), deadlines.timing().margin());
-        var termTrust = role.termTrust().later(acknowledged.earlier(outageLimit(role)));
-        var renewAt = Deadline.after(deadlines.timing().consentInterval(), deadlines.startOfTrust(offered))
-                .later(nextPoll(now));
+        var termTrust = extendedTermTrust(role, offered, read);
         return withPhase(
                 role.withTrust(role.leaseTrust(), termTrust, deadlines),
-                new AwaitingLease(awaiting.firstNumber(), offered, renewAt));
+                new AwaitingLease(awaiting.firstNumber(), /* usedTrust= */ offered, nextLeaseRenewal(offered, now)));
+    }
+
+    /** Consent applies to one request, but a veto applies to the whole outage. */
+    private static Optional<String> findVeto(List<ConsentReply> replies, Leader role, AwaitingConsent awaiting) {
+        return replies.stream()
+                .filter(reply ->
+                        reply.equals(new ConsentReply.Veto(reply.instance(), role.bid(), awaiting.firstNumber())))
+                .map(ConsentReply::instance)
+                .findFirst();
+    }
+
+    /**
+     * Consent extends the term until the offered time, but not beyond the lease that the Redis replicas have, or beyond
+     * the outage limit. It never shortens the term.
+     */
+    private Deadline extendedTermTrust(Leader role, Deadline offered, Event.RepliesRead read) {
+        var margin = deadlines.timing().margin();
+        var withinReplicatedLease = read.acknowledgment().limit(offered, read.sentAt(), margin);
+        var withinOutageLimit = withinReplicatedLease.earlier(outageLimit(role));
+        return role.termTrust().later(withinOutageLimit);
+    }
+
+    /** The next cycle starts one consent interval after this cycle's lease renewal, but not before the next poll. */
+    private Deadline nextLeaseRenewal(Deadline offered, long now) {
+        long renewedAt = deadlines.startOfTrust(offered);
+        return Deadline.after(deadlines.timing().consentInterval(), renewedAt).later(nextPoll(now));
     }
 
     private static boolean hasConsented(String instance, Leader role, List<ConsentReply> replies) {

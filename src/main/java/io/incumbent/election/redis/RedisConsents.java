@@ -36,14 +36,14 @@ public final class RedisConsents implements ConsentStore {
     private final RedisKeys keys;
     private final Supplier<String> databaseId;
     private final RedisReplicas replicas;
-    private final ReplicatedRequest replicated;
+    private final ConsentRequestSender replicated;
 
     public RedisConsents(Redis redis, RedisKeys keys, Supplier<String> databaseId, RedisReplicas replicas) {
         this.redis = redis;
         this.keys = keys;
         this.databaseId = databaseId;
         this.replicas = replicas;
-        this.replicated = new ReplicatedRequest(redis, replicas);
+        this.replicated = new ConsentRequestSender(redis, replicas);
     }
 
     @Override
@@ -66,7 +66,7 @@ public final class RedisConsents implements ConsentStore {
     public ConsentMailbox read(Optional<ConsentReply> reply, Duration timeout) {
         var script = script(LeaseScripts.READ_MAILBOX)
                 .arg(reply.map(RedisConsents::format).orElse(""));
-        return toMailbox(ReplicatedRequest.fields(redis.send(script).await().atMost(timeout)));
+        return toMailbox(ConsentRequestSender.fields(redis.send(script).await().atMost(timeout)));
     }
 
     private Request script(String source) {

@@ -156,7 +156,7 @@ public record RedisLease(
         command.addAll(scriptKeys);
         command.add(databaseId.get());
         command.addAll(List.of(arguments));
-        return api.eval(command).map(ReplicatedRequest::fields);
+        return api.eval(command).map(ConsentRequestSender::fields);
     }
 
     /** Runs the script on the term key after it has run on the lease key, and merges the two results. */

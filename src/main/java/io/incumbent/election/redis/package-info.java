@@ -6,6 +6,6 @@
  * the term has a checksum. {@code RedisRecordLog} reports values that other programs have written.
  *
  * <p>While the leader rides through a PostgreSQL outage, the replicas of Redis must have the lease too. {@code
- * ReplicaCounter} counts them, and {@code ReplicatedRequest} collects their acknowledgments.
+ * ReplicaCounter} counts them, and {@code ConsentRequestSender} collects their acknowledgments.
  */
 package io.incumbent.election.redis;

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** Which session may work under the latest term. A term is never passed on to a second session. */
 sealed interface Grant {
 
-    /** No term has been granted or given up yet. */
+    /** No session has had a term yet, and no term has been spent. */
     record None() implements Grant {}
 
     /**

@@ -69,7 +69,7 @@ final class SessionExecutor {
                         available ? Optional.empty() : Optional.of(new Ineligibility.Detached()));
                 LOG.info(available ? "application attached" : "application detached");
             }
-            // Ending the term runs a handover, which must not run on the election thread. This may be that thread.
+            // Ending the term runs a handover, which must not run on the election thread, as this method may.
             case SessionCommand.EndTerm(var term, var cause) ->
                 threads.schedule(Duration.ZERO, () -> {
                     endTerm.accept(term, cause.reason());

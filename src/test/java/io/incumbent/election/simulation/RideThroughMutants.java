@@ -58,7 +58,7 @@ final class RideThroughMutants {
             new CoreMutant(
                     "accepts the acknowledgment of an earlier grant after a reconnect",
                     "protocol/RideThroughTransitions",
-                    "acknowledged.earlier(",
+                    "withinReplicatedLease.earlier(",
                     "offered.earlier(",
                     Invariant.P1_AT_MOST_ONE_LEADER),
             new CoreMutant(

@@ -41,14 +41,12 @@ public final class DeliverySettings {
 
     /** @throws ConfigurationException if a setting is invalid, naming the rule and the value, but no secrets */
     public static void validate(DeliveryConfig config) {
-        Map.of(
-                        "connect-timeout", config.connectTimeout(),
-                        "timeout", config.timeout(),
-                        "initial-backoff", config.initialBackoff(),
-                        "max-backoff", config.maxBackoff(),
-                        "breaker-initial-delay", config.breakerInitialDelay(),
-                        "breaker-max-delay", config.breakerMaxDelay())
-                .forEach((key, value) -> checkRange(key, value, MAX_DURATION));
+        checkRange("connect-timeout", config.connectTimeout(), MAX_DURATION);
+        checkRange("timeout", config.timeout(), MAX_DURATION);
+        checkRange("initial-backoff", config.initialBackoff(), MAX_DURATION);
+        checkRange("max-backoff", config.maxBackoff(), MAX_DURATION);
+        checkRange("breaker-initial-delay", config.breakerInitialDelay(), MAX_DURATION);
+        checkRange("breaker-max-delay", config.breakerMaxDelay(), MAX_DURATION);
         checkRange("max-age", config.maxAge(), MAX_SIGNAL_AGE);
         ConfigRules.requireNotAbove(
                 PREFIX + "initial-backoff", config.initialBackoff(), PREFIX + "max-backoff", config.maxBackoff());

@@ -19,32 +19,35 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The replicas are counted in two ways, because Redis may deny either: with {@code WAIT}, and by the replication
  * offsets that the script reads from {@code INFO}. The higher count applies.
+ *
+ * <p>The leader resends the same consent request four times per second until all instances consent. If WAIT fails, the
+ * remaining resends skip it, provided that a target offset is known. The next consent request tries WAIT again.
  */
-final class ReplicatedRequest {
+final class ConsentRequestSender {
 
     // The indexes of fields in the script's reply. The first three fields are the consent mailbox.
     private static final int LEASE_VALUE = 3;
     private static final int LEASE_PTTL = 4;
     private static final int REPLICATION = 5;
 
-    /** WAIT is kept short, because it occupies a connection and the leader sends four requests per second. */
+    /** WAIT is kept short, because it occupies a connection and the next resend is due soon. */
     private static final long MAX_WAIT_MILLIS = 1_000;
 
     private final Redis redis;
     private final RedisReplicas replicas;
 
     /** The offset that the replicas must reach. It is kept across requests, so a slow replica can catch up with it. */
-    private @Nullable Target target;
+    private @Nullable TargetOffset target;
 
     /** The request that relies on the offset alone, because WAIT has failed. */
     private volatile Optional<ConsentRequest> waitFailedFor = Optional.empty();
 
     /** The primary's position in the replication stream when a script first saw this value in the lease. */
-    private record Target(String leaseValue, ReplicationInfo position) {}
+    private record TargetOffset(String leaseValue, ReplicationInfo position) {}
 
     record Reply(List<String> fields, Acknowledgment acknowledgment) {}
 
-    ReplicatedRequest(Redis redis, RedisReplicas replicas) {
+    ConsentRequestSender(Redis redis, RedisReplicas replicas) {
         this.redis = redis;
         this.replicas = replicas;
     }
@@ -93,7 +96,7 @@ final class ReplicatedRequest {
         if (target == null
                 || !target.leaseValue().equals(leaseValue)
                 || !target.position().id().equals(current.id())) {
-            target = new Target(leaseValue, current);
+            target = new TargetOffset(leaseValue, current);
         }
         return current.replicasThatReached(target.position());
     }
