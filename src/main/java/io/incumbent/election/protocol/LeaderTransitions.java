@@ -143,18 +143,25 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     /**
      * After a veto, the leader lets its term expire even if PostgreSQL responds again. Another renewal could take
      * effect without a response, which would delay the failover beyond its limit.
+     *
+     * <p>A term that is still held suggests such renewals. The leader then also waits for its lease to expire, because
+     * no standby can take over before that. If it finds the term free at once, it renews it, and its work continues.
      */
     private Step onTermRead(Leader role, ReadResponse response, long now) {
         var timing = deadlines.timing();
         var term = role.renewals().term();
         if (role.rideThrough().isVetoed() && term.isFailing()) {
             var yielding = term instanceof RenewalState.Yielding already ? already : RenewalState.yielding(timing, now);
-            // No standby can take over until the lease has expired too. Redis expires it one safety margin after
-            // leaseTrust, or two margins after it if the clock of Redis is slow.
-            long leaseExpiry = role.leaseTrust().nanos() + 2 * timing.margin().toNanos();
-            term = yielding.deferringToStandbys(leaseExpiry, timing);
+            term = response == ReadResponse.HELD
+                    ? yielding.deferringToStandbys(latestLeaseExpiry(role), timing)
+                    : yielding;
         }
         return onRead(role, response, role.renewals().withTerm(term.afterRead(response, timing, now)), now);
+    }
+
+    /** Redis expires the lease one safety margin after its trust ends, or two margins if its clock is slow. */
+    private long latestLeaseExpiry(Leader role) {
+        return role.leaseTrust().nanos() + 2 * deadlines.timing().margin().toNanos();
     }
 
     /** Reads again until both stores respond, and then renews immediately. A duplicate response has no effect. */
