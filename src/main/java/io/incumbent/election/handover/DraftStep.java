@@ -85,7 +85,7 @@ final class DraftStep {
         emit(new HandoverCommand.Publish(notification));
     }
 
-    void onTimeout(Runnable nextPhase) {
+    void logTimeoutThen(Runnable nextPhase) {
         logTimeout();
         nextPhase.run();
     }

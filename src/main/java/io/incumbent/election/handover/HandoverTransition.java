@@ -100,12 +100,12 @@ final class HandoverTransition {
             case Phase.AwaitingRouting awaiting
             when !draft.holds(awaiting.nomination().term()) -> onTermEnded();
             case Phase.AwaitingRouting awaiting
-            when due -> draft.onTimeout(() -> draft.stepDownFor(awaiting.nomination()));
+            when due -> draft.logTimeoutThen(() -> draft.stepDownFor(awaiting.nomination()));
             case Phase.SteppingDown steppingDown when !draft.holds(steppingDown.term()) -> onTermEnded();
-            case Phase.SteppingDown _ when due -> draft.onTimeout(this::onTermEnded);
+            case Phase.SteppingDown _ when due -> draft.logTimeoutThen(this::onTermEnded);
             case Phase.Leaving _ when draft.role instanceof Role.Stopped -> writeHeartbeat();
-            case Phase.Leaving _ when due -> draft.onTimeout(this::writeHeartbeat);
-            case Phase.WritingHeartbeat _ when due -> draft.onTimeout(() -> draft.phase = new Phase.Left());
+            case Phase.Leaving _ when due -> draft.logTimeoutThen(this::writeHeartbeat);
+            case Phase.WritingHeartbeat _ when due -> draft.logTimeoutThen(() -> draft.phase = new Phase.Left());
             case Phase.Left _ -> {
                 draft.requests.forEach(pending -> draft.reply(pending, "the election loop did not stop in time"));
                 draft.requests.clear();

@@ -139,7 +139,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
 
     void onReplyOverdue(Phase.AwaitingReply awaiting) {
         if (awaiting.giveUpAt().hasPassed(now)) {
-            draft.onTimeout(() -> onSuccessorFailed(awaiting, "did not respond"));
+            draft.logTimeoutThen(() -> onSuccessorFailed(awaiting, "did not respond"));
         } else {
             draft.emit(new HandoverCommand.Resend(awaiting.request()));
             var resendAt = draft.after(HandoverMachine.RESEND_INTERVAL).earlier(awaiting.giveUpAt());

@@ -55,7 +55,7 @@ public final class GroupSnapshotQuery {
 
     static Row readRow(ResultSet row) throws SQLException {
         return new Row(
-                instant(row, "now"),
+                Sql.instant(row, "now"),
                 row.getBoolean("is_primary"),
                 row.getString("holder") == null ? Optional.empty() : Optional.of(readTerm(row)),
                 row.getString("instance") == null ? Optional.empty() : Optional.of(readInstance(row)));
@@ -67,9 +67,9 @@ public final class GroupSnapshotQuery {
                 row.getLong("term"),
                 row.getString("holder"),
                 row.getString("holder_hostname"),
-                instant(row, "elected_at"),
-                instant(row, "renewed_at"),
-                instant(row, "expires_at"),
+                Sql.instant(row, "elected_at"),
+                Sql.instant(row, "renewed_at"),
+                Sql.instant(row, "expires_at"),
                 duration(row, "term_ttl"),
                 Sql.optionalInstant(row, "released_at"),
                 Sql.optionalString(row, "lost_reason"),
@@ -84,8 +84,8 @@ public final class GroupSnapshotQuery {
                 row.getString("hostname"),
                 row.getString("version"),
                 Sql.optionalString(row, "address"),
-                instant(row, "started_at"),
-                instant(row, "last_heartbeat_at"),
+                Sql.instant(row, "started_at"),
+                Sql.instant(row, "last_heartbeat_at"),
                 duration(row, "stale_after").orElseThrow(),
                 row.getBoolean("frequent_heartbeats"),
                 row.getString("candidacy"),
@@ -115,10 +115,6 @@ public final class GroupSnapshotQuery {
     private static Optional<StoreError> readStoreError(ResultSet row) throws SQLException {
         var store = Sql.optionalString(row, "failing_store");
         return Sql.optionalString(row, "store_error").flatMap(code -> store.map(name -> new StoreError(name, code)));
-    }
-
-    static Instant instant(ResultSet row, String column) throws SQLException {
-        return Sql.optionalInstant(row, column).orElseThrow();
     }
 
     static Optional<Duration> duration(ResultSet row, String column) throws SQLException {

@@ -135,7 +135,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
                 row.getLong("term"),
                 row.getString("instance"),
                 row.getString("hostname"),
-                Sql.optionalInstant(row, "began_at").orElseThrow(),
+                Sql.instant(row, "began_at"),
                 Sql.optionalInstant(row, "ended_at").orElse(null),
                 row.getDouble("seconds"),
                 row.getString("gained_reason"),

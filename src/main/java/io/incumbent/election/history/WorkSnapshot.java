@@ -1,7 +1,6 @@
 package io.incumbent.election.history;
 
 import static io.incumbent.election.history.GroupSnapshotQuery.duration;
-import static io.incumbent.election.history.GroupSnapshotQuery.instant;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -90,7 +89,7 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
 
     static Row readRow(ResultSet row) throws SQLException {
         return new Row(
-                instant(row, "now"),
+                Sql.instant(row, "now"),
                 row.getObject("latest_term") == null ? Optional.empty() : Optional.of(readHolder(row)),
                 Sql.optionalInstant(row, "stable_at"),
                 row.getString("instance") == null ? Optional.empty() : Optional.of(readFailure(row)));
@@ -100,7 +99,7 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
         var startTimeout = duration(row, "start_timeout_ms");
         return new Holder(
                 row.getLong("latest_term"),
-                Duration.between(instant(row, "elected_at"), instant(row, "renewed_at")),
+                Duration.between(Sql.instant(row, "elected_at"), Sql.instant(row, "renewed_at")),
                 Sql.optionalString(row, "work"),
                 duration(row, "starting_ms").map(elapsed -> new WorkStart(elapsed, startTimeout)));
     }
@@ -110,7 +109,7 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
                 row.getLong("term"),
                 row.getString("instance"),
                 row.getString("hostname"),
-                instant(row, "failed_at"),
+                Sql.instant(row, "failed_at"),
                 row.getString("cause"),
                 row.getObject("exit_code", Integer.class),
                 row.getBoolean("quick"),

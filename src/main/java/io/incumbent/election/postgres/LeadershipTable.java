@@ -263,7 +263,7 @@ record LeadershipTable(
                     Bid.parse(row.getString("bid")),
                     new Term(row.getLong("term")),
                     row.getString("hostname"),
-                    Sql.optionalInstant(row, "elected_at").orElseThrow());
+                    Sql.instant(row, "elected_at"));
             return Optional.of(new LeadershipRow(
                     row.getBoolean("granted"),
                     record,

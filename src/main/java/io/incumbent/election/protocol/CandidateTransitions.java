@@ -128,21 +128,21 @@ record CandidateTransitions(
     }
 
     /**
-     * Returns to standby so that the designated successor can bid first. If the successor has not become the leader
-     * when the reservation ends, any instance can win.
-     *
-     * <p>A former leader only probes the lease until {@code notBefore}, and gets this response even if the lease is
-     * free. It keeps that deadline, at most until its next bid, so that it does not bid on a late notification of its
-     * own release.
+     * Returns to standby after a Reserved response, which has two meanings. After a bid, the lease is reserved for a
+     * successor, and any instance can win once the reservation has ended. After a probe, which a former leader sends
+     * instead of a bid during its cooldown, the lease is free and may not be reserved at all.
      *
      * <p>The standby also reads the term, so that it knows whether PostgreSQL is available while it only probes.
      */
     private Step onLeaseReserved(Bidding role, Duration remaining, long now) {
-        var rateLimit = deadlines.earliestBidIfNotified(now);
-        boolean bidAgainSoon = role.notified() && role.notBefore().hasPassed(now);
-        var bidAt = bidAgainSoon ? rateLimit : deadlines.nextBid(remaining, now);
-        var keptNotBefore = role.notBefore().earlier(bidAt);
-        return toStandbyAndReadTerm(role, bidAt, rateLimit.later(keptNotBefore), Optional.empty());
+        var rateLimitEnd = deadlines.earliestBidIfNotified(now);
+        var cooldownEnd = role.notBefore();
+        boolean bidAgainSoon = role.notified() && cooldownEnd.hasPassed(now);
+        var bidAt = bidAgainSoon ? rateLimitEnd : deadlines.nextBid(remaining, now);
+        // Keep the cooldown, so that a late notification of this instance's own release does not trigger a bid. End it
+        // by bidAt, so that the next scheduled request is a bid and not another probe.
+        var notBefore = cooldownEnd.earlier(bidAt).later(rateLimitEnd);
+        return toStandbyAndReadTerm(role, bidAt, notBefore, Optional.empty());
     }
 
     private Step toStandbyAndReadTerm(Bidding role, Deadline bidAt, Deadline notBefore, Optional<KnownLeader> leader) {

@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param health empty if the work has no health check
  * @param failedChecks the health checks that have failed in a row
  * @param failureCount how many failures and early exits this process has recorded
- * @param latestFailure the latest failure that counts against this instance, which an early exit does not
+ * @param latestFailure the latest failure, excluding early exits, which do not count against this instance
  * @param failuresInTerm the consecutive failures within the term of {@code latestFailure}
- * @param failedInEarlierTerm whether this instance already had recent failures before that term
+ * @param failedInEarlierTerm whether this instance had recent failures before the term of {@code latestFailure}
  * @param progress the latest run that was ready for at least {@link WorkFailure#EARLY_EXIT_TIME}
  * @param failedTerm the term to hand over, which is cleared as soon as the work is ready again
  */
@@ -45,7 +45,9 @@ public record WorkMachine(
     public record Step(WorkMachine next, Optional<FailedRun> failure) {}
 
     /**
-     * How long the work has been ready in one run, up to {@link WorkFailure#RESET_TIME}.
+     * Evidence that the work has recovered: how long one run has been ready, up to {@link WorkFailure#RESET_TIME}. It
+     * is saved with the group's earlier failures, which {@code term} and {@code failuresBefore} select, so that a late
+     * write cannot hide a newer failure.
      *
      * @param failuresBefore the {@code failureCount} before the run
      */
@@ -146,12 +148,14 @@ public record WorkMachine(
      */
     public record FailedRun(long number, WorkFailure failure, boolean quick, Duration readyFor) {
 
-        /**
-         * An older client cannot announce a stop, so if it closes its session after a long run, it may have stopped on
-         * purpose. Such a failure is stored without {@code readyFor}, which makes the status ignore it.
-         */
+        /** Returns the value to store for {@code readyFor}. The status ignores failures that are stored without one. */
         public Optional<Duration> storedReadyFor() {
-            return failure.cause() == WorkFailure.Cause.CLOSED && !quick ? Optional.empty() : Optional.of(readyFor);
+            return mayBeIntentionalStop() ? Optional.empty() : Optional.of(readyFor);
+        }
+
+        /** CLOSED comes from an older client, which cannot announce a stop. After a long run, it may be intended. */
+        private boolean mayBeIntentionalStop() {
+            return failure.cause() == WorkFailure.Cause.CLOSED && !quick;
         }
 
         public boolean countsAgainstInstance() {

@@ -21,7 +21,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -180,7 +179,7 @@ public final class RunLog {
     private InvocationTime invocationTime(Connection connection) throws SQLException {
         for (int readings = 1; ; readings++) {
             var ageBefore = age.get();
-            var databaseTime = CLOCK.queryOne(connection, row -> instant(row, "at"));
+            var databaseTime = CLOCK.queryOne(connection, row -> Sql.instant(row, "at"));
             var invoked = InvocationTime.of(ageBefore, databaseTime, age.get());
             if (readings == MAX_CLOCK_READINGS || invoked.uncertainty().compareTo(ACCEPTABLE_UNCERTAINTY) <= 0) {
                 return invoked;
@@ -205,14 +204,10 @@ public final class RunLog {
                 new Term(row.getLong("term")),
                 row.getString("instance"),
                 row.getString("hostname"),
-                new InvocationTime(instant(row, "invoked_earliest"), instant(row, "invoked_latest")),
-                instant(row, "started_at"),
+                new InvocationTime(Sql.instant(row, "invoked_earliest"), Sql.instant(row, "invoked_latest")),
+                Sql.instant(row, "started_at"),
                 Optional.ofNullable(row.getString("run_command_digest")),
                 RecordedRun.Status.valueOf(row.getString("status")));
-    }
-
-    private static Instant instant(ResultSet row, String column) throws SQLException {
-        return Sql.optionalInstant(row, column).orElseThrow();
     }
 
     private static ProgramEvent failed(Exception error) {

@@ -19,6 +19,7 @@ final class LibraryIsolation {
 
     private LibraryIsolation() {}
 
+    /** A path below /dev/null can never be opened, so the loader finds no libraries to preload. */
     static byte[] isolateLoader(Path loader) throws IOException {
         return replace(loader, read(loader), "/etc/ld.so.preload\0", "/dev/null/.preload\0");
     }

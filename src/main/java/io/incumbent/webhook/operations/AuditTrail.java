@@ -112,7 +112,7 @@ record AuditTrail(String group) {
     private static Entry readEntry(ResultSet row) throws SQLException {
         return new Entry(
                 row.getLong("id"),
-                Sql.optionalInstant(row, "ordered_at").orElseThrow(),
+                Sql.instant(row, "ordered_at"),
                 row.getLong("signal_count"),
                 row.getBoolean("finished"),
                 new TimeRange(Sql.optionalInstant(row, "received_after"), Sql.optionalInstant(row, "received_before")),

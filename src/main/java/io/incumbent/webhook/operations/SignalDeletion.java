@@ -96,8 +96,7 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
     /** Counts one page for a dry run. The result has a time bound, with which a deletion ignores later changes. */
     QueueOperations.Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
         return connections.withConnection(connection -> {
-            var now = Sql.queryOne(connection, SELECT_CLOCK, row -> Sql.optionalInstant(row, "at")
-                    .orElseThrow());
+            var now = Sql.queryOne(connection, SELECT_CLOCK, row -> Sql.instant(row, "at"));
             var changed = filter.changed().endingBy(now);
             var page = page(connection, filter.withRanges(filter.received(), changed), cursor);
             return new QueueOperations.Count(

@@ -26,8 +26,6 @@ public record DeliveryPause(Optional<String> source, Instant since, Optional<Str
 
     public static DeliveryPause fromRow(ResultSet row) throws SQLException {
         return new DeliveryPause(
-                Sql.optionalString(row, "source"),
-                Sql.optionalInstant(row, "paused_at").orElseThrow(),
-                Sql.optionalString(row, "reason"));
+                Sql.optionalString(row, "source"), Sql.instant(row, "paused_at"), Sql.optionalString(row, "reason"));
     }
 }

@@ -110,7 +110,7 @@ public class PostgresSignalQueries implements SignalQueries {
                 row.getString("key"),
                 Sql.optionalString(row, "ordering_key"),
                 row.getString("status"),
-                Sql.optionalInstant(row, "received_at").orElseThrow(),
+                Sql.instant(row, "received_at"),
                 row.getString("received_by"),
                 optionalLong(row, "received_term"),
                 finishedAt.isEmpty() ? Sql.optionalInstant(row, "due_at") : Optional.empty(),

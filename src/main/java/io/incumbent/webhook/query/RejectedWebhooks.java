@@ -56,8 +56,8 @@ public record RejectedWebhooks(
                 row.getString("source"),
                 row.getString("reason"),
                 row.getLong("count"),
-                Sql.optionalInstant(row, "first_at").orElseThrow(),
-                Sql.optionalInstant(row, "last_at").orElseThrow(),
+                Sql.instant(row, "first_at"),
+                Sql.instant(row, "last_at"),
                 row.getBoolean("recent"));
     }
 }

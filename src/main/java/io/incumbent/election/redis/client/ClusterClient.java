@@ -107,9 +107,12 @@ final class ClusterClient implements PooledClient {
         }
     }
 
-    /** Switches to the seed node, unless another request has found a working node in the meantime. */
     private synchronized void onSeedFound(String seed) {
-        switchToNode(searching ? seed : currentNode); // Either way, this cleans up the clients of the search.
+        if (searching) { // Otherwise, another request has found a working node in the meantime.
+            currentNode = seed;
+            searching = false;
+        }
+        scheduleCleanup(); // The search may have opened a client for each seed node.
     }
 
     private Future<@Nullable Response> send(Request request, int redirectsLeft) {
@@ -135,10 +138,14 @@ final class ClusterClient implements PooledClient {
         });
     }
 
-    /** Sends future requests to the given node. Other clients are closed after a delay, to let requests finish. */
     private synchronized void switchToNode(String address) {
         currentNode = address;
         searching = false;
+        scheduleCleanup();
+    }
+
+    /** Closes the clients of the other nodes after a delay, which lets their requests finish. */
+    private synchronized void scheduleCleanup() {
         vertx.cancelTimer(cleanupTimer);
         cleanupTimer = vertx.setTimer(cleanupDelayMillis, _ -> closeOtherClients());
     }

@@ -158,6 +158,10 @@ public final class Sql {
         return Optional.ofNullable(row.getString(column));
     }
 
+    public static Instant instant(ResultSet row, String column) throws SQLException {
+        return optionalInstant(row, column).orElseThrow();
+    }
+
     public static Optional<Instant> optionalInstant(ResultSet row, String column) throws SQLException {
         return Optional.ofNullable(row.getObject(column, OffsetDateTime.class)).map(OffsetDateTime::toInstant);
     }

@@ -132,7 +132,7 @@ record ClaimStatement(DispatchConfig config) {
                 Sql.optionalString(row, "headers").map(StoredHeaders::new),
                 row.getBoolean("json"),
                 body,
-                Sql.optionalInstant(row, "received_at").orElseThrow(),
+                Sql.instant(row, "received_at"),
                 Duration.ofMillis(Math.max(0, row.getLong("age_millis"))),
                 Duration.ofMillis(Math.max(0, row.getLong("tried_millis"))),
                 term);

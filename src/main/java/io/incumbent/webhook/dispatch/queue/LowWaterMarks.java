@@ -176,9 +176,7 @@ class LowWaterMarks {
     }
 
     private static Mark readMark(ResultSet row) throws SQLException {
-        return new Mark(
-                Sql.optionalInstant(row, "fresh").orElseThrow(),
-                Sql.optionalInstant(row, "retries").orElseThrow());
+        return new Mark(Sql.instant(row, "fresh"), Sql.instant(row, "retries"));
     }
 
     private static Instant earlier(Instant first, Instant second) {

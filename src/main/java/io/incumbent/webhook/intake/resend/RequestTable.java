@@ -83,7 +83,7 @@ public class RequestTable {
 
     private static RecordedRequest read(ResultSet row) throws SQLException {
         var source = row.getString("source");
-        var arrivedAt = Sql.optionalInstant(row, "arrived_at").orElseThrow();
+        var arrivedAt = Sql.instant(row, "arrived_at");
         var receivedAt = Sql.optionalInstant(row, "received_at").orElse(arrivedAt); // The signal may be deleted.
         return new RecordedRequest(
                 new RequestKey(source, row.getString("key")),

@@ -56,8 +56,8 @@ class ScheduleTable {
 
     State read(Connection connection, Schedule schedule) throws SQLException {
         Sql.RowMapper<State> readState = row -> new State(
-                Sql.optionalInstant(row, "at").orElseThrow(),
-                Sql.optionalInstant(row, "elected_at").orElseThrow(),
+                Sql.instant(row, "at"),
+                Sql.instant(row, "elected_at"),
                 Sql.optionalString(row, "replaced"),
                 Sql.optionalInstant(row, "fired_until"));
         return withSchedule(READ, schedule).queryOne(connection, readState);

@@ -59,11 +59,7 @@ class DatabaseClock {
     private Reading query(Connection connection) throws SQLException {
         long sentNanos = ticker.nanos();
         var sample = Sql.queryOne(
-                connection,
-                QUERY,
-                row -> new Sample(
-                        Sql.optionalInstant(row, "now").orElseThrow(),
-                        Sql.optionalInstant(row, "started").orElseThrow()));
+                connection, QUERY, row -> new Sample(Sql.instant(row, "now"), Sql.instant(row, "started")));
         // The server read its clock between the request and the response, which bounds the origin on both sides.
         var earliest = sample.now().minusNanos(ticker.nanos());
         var latest = sample.now().minusNanos(sentNanos);
