@@ -10,8 +10,8 @@ public interface ProgramExitListener {
     void onProgramExit(Term term) throws InterruptedException;
 
     /**
-     * Cancels the step-down delay, the search for a standby, and the wait for a failed release, for the current
-     * handover and all future ones.
+     * Makes the current handover and all later ones skip their optional waits, so that the process can exit promptly.
+     * The leader no longer waits for the step-down delay, for a standby, or for a store to confirm the end of its term.
      */
     void cancelWaits();
 }

@@ -33,7 +33,7 @@ final class PostgresChecks implements Check {
     private final CompletableFuture<Optional<String>> databaseId = new CompletableFuture<>();
     private final CompletableFuture<Integer> redisReplicas = new CompletableFuture<>();
 
-    /** Set by the check {@code postgresql.primary}. Later checks that need a primary are omitted on a standby. */
+    /** Set by the check {@code postgresql.primary}. Later checks that need a primary are omitted on a replica. */
     private boolean onReplica;
 
     /**

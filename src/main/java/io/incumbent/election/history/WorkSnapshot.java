@@ -47,9 +47,10 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
      * A recorded failure. It is serialized directly in HTTP responses, and documented in META-INF/openapi.yaml.
      *
      * @param quick whether the work had run for less than {@link WorkFailure#STABLE_RUN_TIME}
-     * @param readyFor how long the work had been ready. It is empty if an earlier release recorded the failure, or if
-     *     the session may have closed on purpose. Such a failure affects the group's status only if it is quick.
-     * @param readyAfterward the longest time that the work has been ready since, on any instance
+     * @param readyFor how long the work had been ready when it failed. It is empty if an older version of Incumbent
+     *     recorded the failure. It is also empty if an older client, which cannot announce a stop, closed its session
+     *     after a long run. If it is empty, the failure affects the group's status only if {@code quick} is true.
+     * @param readyAfterward the longest time for which the work has been ready on any instance after this failure
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.ALWAYS)

@@ -67,12 +67,15 @@ public sealed interface JobPhase extends ProgramState.Phase {
      * during the wait, because the invocation would otherwise fail although both stores work.
      *
      * @param extension how much the deadline has been extended
-     * @param suspendedAt the time of the latest {@link ProgramEvent.Observed} event, if the election was waiting then
+     * @param lastSeenWaitingAt the time of the latest {@link ProgramEvent.Observed}, if the election was waiting
      */
-    record StartDeadline(Deadline at, Duration extension, Optional<Long> suspendedAt) {
+    record StartDeadline(Deadline at, Duration extension, Optional<Long> lastSeenWaitingAt) {
 
-        /** These events are at most a second apart, so a longer interval means that the process was paused. */
-        private static final Duration MAX_STEP = Duration.ofSeconds(2);
+        /**
+         * Observed events are at most a second apart, so a longer gap means that the process was paused. A pause must
+         * not extend the deadline.
+         */
+        private static final Duration MAX_EXTENSION_PER_EVENT = Duration.ofSeconds(2);
 
         static StartDeadline after(Duration limit, long now) {
             return new StartDeadline(Deadline.after(limit, now), Duration.ZERO, Optional.empty());
@@ -80,11 +83,12 @@ public sealed interface JobPhase extends ProgramState.Phase {
 
         /** Extends the deadline by the time for which it has been suspended since the previous event. */
         StartDeadline afterObservation(boolean electionIsWaiting, long now) {
-            var elapsed =
-                    suspendedAt.map(since -> Duration.ofNanos(now - since)).orElse(Duration.ZERO);
-            var waited = Durations.min(elapsed, MAX_STEP);
+            var elapsed = lastSeenWaitingAt
+                    .map(since -> Duration.ofNanos(now - since))
+                    .orElse(Duration.ZERO);
+            var waited = Durations.min(elapsed, MAX_EXTENSION_PER_EVENT);
             return new StartDeadline(
-                    Deadline.after(waited, at.nanos()),
+                    new Deadline(at.nanos() + waited.toNanos()),
                     extension.plus(waited),
                     electionIsWaiting ? Optional.of(now) : Optional.empty());
         }

@@ -29,7 +29,7 @@ public interface QueueOperations {
     /**
      * Replays one batch. Returns empty if the cursor does not belong to a replay.
      *
-     * @param name identifies the replay if it is repeated. By default, the filter identifies it.
+     * @param name lets a repeated command resume an interrupted replay. It defaults to a description of the filter.
      */
     Optional<Batch> replay(
             SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command)
@@ -57,7 +57,12 @@ public interface QueueOperations {
     @RegisterForReflection
     record PauseState(List<DeliveryPause> pauses, List<String> olderInstances) {}
 
-    /** Pass {@code changedBefore} to later counts and to the deletion, to skip signals whose status changes later. */
+    /**
+     * The number of matching signals in one batch.
+     *
+     * @param changedBefore the upper bound for {@link SignalFilter#changed} in later counts and in the deletion, so
+     *     that they skip signals whose status has changed since the counting began
+     */
     record Count(int count, Optional<BatchCursor> next, Instant changedBefore) {}
 
     enum DeleteResult {

@@ -47,7 +47,7 @@ final class LoginSettings {
     private final String jdbcUrl;
     private final Properties defaults; // The driver properties of the data source, before the merge.
     private final Properties properties;
-    private final SslMode mode;
+    private final SslMode mode; // The mode that the driver is given. See effectiveMode().
 
     /** @throws SQLException if the URL or the TLS mode is invalid */
     LoginSettings(String url, Properties defaults) throws SQLException {
@@ -109,8 +109,8 @@ final class LoginSettings {
         return properties;
     }
 
-    /** Returns the effective mode, which is weaker than {@code mode} if the socket factory skips the verification. */
-    SslMode protection() {
+    /** Returns the protection that results. It is weaker than the driver's mode if the factory skips verification. */
+    SslMode effectiveMode() {
         return mode.verifyCertificate() && acceptsAnyCertificate() ? SslMode.REQUIRE : mode;
     }
 
@@ -127,12 +127,17 @@ final class LoginSettings {
                 .filter(this::isSet)
                 .map(property -> property.getName() + "=" + URLEncoder.encode(value(property), UTF_8));
         var query = String.join("&", Stream.concat(kept, tls).toList());
-        // A pooler may not support named prepared statements, so prepareThreshold=0 turns them off at first. If
-        // PoolerCheck finds no pooler, it applies the configured threshold. The value -1 (always prepare) would split
-        // round trips, so it is replaced by 1.
-        int directThreshold = Math.abs(PREPARE_THRESHOLD.getInt(properties));
-        return "%s?%s&%s&prepareThreshold=0&%s=%d"
-                .formatted(location, query, REQUIRED_PARAMETERS, LoginDriver.DIRECT_THRESHOLD, directThreshold);
+        return location + "?" + query + "&" + REQUIRED_PARAMETERS + "&" + prepareThresholdParameters();
+    }
+
+    /**
+     * Disables named prepared statements, which a pooler may not support. The configured threshold is passed in a
+     * separate parameter, and {@code PoolerCheck} restores it if it finds no pooler.
+     */
+    private String prepareThresholdParameters() throws SQLException {
+        // A threshold of -1 (always prepare) would split round trips. Its absolute value prepares almost as early.
+        int thresholdWithoutPooler = Math.abs(PREPARE_THRESHOLD.getInt(properties));
+        return "prepareThreshold=0&" + LoginDriver.DIRECT_THRESHOLD + "=" + thresholdWithoutPooler;
     }
 
     /** Drops credentials and the parameters that {@link #address} adds itself. */
@@ -168,7 +173,7 @@ final class LoginSettings {
         }
         var ignored = new ArrayList<String>();
         Stream.of(SSL_ROOT_CERT, SSL_CERT, SSL_KEY).filter(this::isSet).forEach(file -> ignored.add(file.getName()));
-        if (mode != protection()) { // The socket factory skips the verification that the mode calls for.
+        if (mode != effectiveMode()) { // The socket factory skips the verification that the mode calls for.
             ignored.add("sslmode=" + mode.value);
         }
         var cause = mode == SslMode.DISABLE ? "sslmode=disable" : "sslfactory";

@@ -111,8 +111,9 @@ class LoginWarnings {
     private static Optional<LogMessage> weakerThanExpected(
             Source source, LoginSettings actual, LoginSettings expected) {
         var missing = new ArrayList<String>();
-        if (expected.protection().requireEncryption() && actual.protection().compareTo(expected.protection()) < 0) {
-            missing.add("sslmode=" + expected.protection().value);
+        if (expected.effectiveMode().requireEncryption()
+                && actual.effectiveMode().compareTo(expected.effectiveMode()) < 0) {
+            missing.add("sslmode=" + expected.effectiveMode().value);
         }
         if (requiresChannelBinding(expected) && !requiresChannelBinding(actual)) {
             missing.add("channelBinding=require");

@@ -101,25 +101,38 @@ class LowWaterMarks {
         var snapshotAge = snapshot.age();
         boolean snapshotIsOpen = snapshotAge.isPositive();
         claimedDuringSnapshot = snapshotIsOpen ? claimedDuringSnapshot + signals : 0;
-        boolean marksNeeded = claimedDuringSnapshot > NEGLIGIBLE_DEAD_ENTRIES;
-        if (!marksNeeded) {
+        if (!areMarksNeeded()) {
             marks.clear();
         }
-
-        var current = Optional.ofNullable(marks.get(sources));
-        boolean advanceDue = current.isEmpty() || current.get().nextAdvance().hasPassed(now);
-        boolean snapshotCheckDue = (signals > 0 || snapshotIsOpen) && nextSnapshotCheck.hasPassed(now);
-        boolean refreshDue = marksNeeded ? advanceDue : snapshotCheckDue;
-        if (!refreshDue || refreshing) {
-            return;
+        boolean needsSnapshotCheck = signals > 0 || snapshotIsOpen; // An idle queue needs no checks.
+        if (!refreshing && isRefreshDue(sources, needsSnapshotCheck, now)) {
+            startRefresh(sources, snapshotAge, now);
         }
+    }
+
+    private boolean areMarksNeeded() {
+        return claimedDuringSnapshot > NEGLIGIBLE_DEAD_ENTRIES;
+    }
+
+    private boolean isRefreshDue(SourceSelection sources, boolean needsSnapshotCheck, long now) {
+        if (areMarksNeeded()) {
+            var current = marks.get(sources);
+            return current == null || current.nextAdvance().hasPassed(now);
+        }
+        // Without marks, a refresh only checks the oldest snapshot.
+        return needsSnapshotCheck && nextSnapshotCheck.hasPassed(now);
+    }
+
+    private void startRefresh(SourceSelection sources, Duration snapshotAge, long now) {
+        boolean marksNeeded = areMarksNeeded();
+        var current = Optional.ofNullable(marks.get(sources));
         long lagMillis = lagMillis(snapshotAge);
         // An empty value requests a full scan, either because one is due or because there is no mark yet.
         var scanFrom = current.filter(tracked -> !tracked.nextFullScan().hasPassed(now));
         nextSnapshotCheck = Deadline.after(SNAPSHOT_CHECK_INTERVAL, now);
         pendingMarkCap = Instant.MAX;
         Thread.startVirtualThread(() -> refresh(sources, marksNeeded, scanFrom, lagMillis));
-        refreshing = true; // The new thread cannot clear this flag first, because this method still holds the lock.
+        refreshing = true; // The new thread cannot clear this flag first, because the caller still holds the lock.
     }
 
     /**

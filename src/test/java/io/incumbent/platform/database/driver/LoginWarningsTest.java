@@ -94,11 +94,11 @@ class LoginWarningsTest {
     void requireInUriVerifiesAgainstDefaultCaFileAsLibpqDoes(@TempDir Path directory) throws Exception {
         var ca = directory.resolve("root.crt");
         var uri = "postgres://h/db?sslmode=require";
-        assertThat(new LoginSettings(uri, new Properties(), ca).protection()).isEqualTo(SslMode.REQUIRE);
+        assertThat(new LoginSettings(uri, new Properties(), ca).effectiveMode()).isEqualTo(SslMode.REQUIRE);
 
         Files.createFile(ca);
 
-        assertThat(new LoginSettings(uri, new Properties(), ca).protection()).isEqualTo(SslMode.VERIFY_CA);
+        assertThat(new LoginSettings(uri, new Properties(), ca).effectiveMode()).isEqualTo(SslMode.VERIFY_CA);
     }
 
     private static List<String> warnings(String url, Map<String, String> properties, Map<String, String> environment) {
