@@ -66,7 +66,7 @@ public record Setting(String key, Optional<String> value, String origin, boolean
         return byVariable.values().stream();
     }
 
-    /** Timing settings that are not set can be derived from others. Replaces the default with such a derived value. */
+    /** Replaces the default with the effective value if this is an unset timing setting derived from others. */
     public Setting withDerivedValue(Timing timing) {
         var effective = Map.of(
                 "incumbent.election.renew-interval", timing.renewInterval(),

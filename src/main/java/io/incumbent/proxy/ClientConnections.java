@@ -22,12 +22,16 @@ import java.util.Set;
 final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     /**
-     * How long a connection that should close must be idle first. Closing it could fail a request that is on its way.
-     * A busy client is never idle this long, and is told to close in a response. Other proxies close sooner, too.
+     * When the proxy wants to close a connection, it waits until the connection has been idle this long, because a
+     * request may be in transit. A busy client gets {@code Connection: close} in a response instead. The proxies of
+     * other instances close their idle connections sooner than this.
      */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
-    /** The idle limit after a half-close. The client may be waiting or gone, and some applications ignore it. */
+    /**
+     * The idle limit after a client's half-close. The client may be waiting for its response or may have left, and some
+     * applications ignore a half-close.
+     */
     private static final Duration HALF_CLOSED_IDLE_TIME = Duration.ofMinutes(1);
 
     /** How long a Service or load balancer may keep sending new connections to a former leader. */

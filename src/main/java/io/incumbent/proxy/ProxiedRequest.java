@@ -149,7 +149,7 @@ final class ProxiedRequest {
         if (!headers.contains(HttpHeaderNames.HOST)) {
             headers.set("Host", route.address().toString());
         }
-        // A proxy holds the body back until the leader responds with HTTP 100, because the request may be returned.
+        // The receiving instance may return a forwarded request, so the body is held back until it sends HTTP 100.
         if (expectsContinue || (hasBody() && route instanceof Route.Remote)) {
             headers.set("Expect", HttpHeaderValues.CONTINUE);
         }

@@ -45,7 +45,7 @@ final class ProxyMemory extends DefaultMaxMessagesRecvByteBufAllocator {
         return used > limit;
     }
 
-    /** Large reads need plenty of memory. Small reads fit the limit even if all requests stall in both directions. */
+    /** Returns whether large reads are allowed. Small reads fit the limit even if all requests stall both ways. */
     private boolean isPlentiful() {
         return used < limit / 8;
     }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /** Starts the health checks, one at a time. The <em>spacing</em> is the time between the starts of two checks. */
 public final class HealthCheckTask implements PeriodicTask {
 
-    /** Requests wait for a starting program, so it is checked this often at first, and less often as time passes. */
+    /** Requests wait while a program starts, so its checks begin at this spacing, which grows with its age. */
     private static final Duration MIN_START_SPACING = Duration.ofMillis(50);
 
     private static final Duration MAX_START_SPACING = Duration.ofSeconds(1);
@@ -57,8 +57,9 @@ public final class HealthCheckTask implements PeriodicTask {
     }
 
     /**
-     * Returns the spacing that keeps slow checks from running back to back. It leaves a pause as long as the last
-     * check, and it applies {@link #SPACING_FACTOR}. The pause and the product are each capped at the check interval.
+     * Returns the spacing that keeps slow checks from running back to back. It is the larger of two values: the last
+     * check's duration plus an equally long pause, and that duration times {@link #SPACING_FACTOR}. The pause and the
+     * product are each capped at the check interval.
      */
     private Duration minSpacing(WorkMachine current) {
         // Pauses between the few checks that confirm a failure would delay the failover after a hang.

@@ -18,11 +18,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tests whether a standby could use a store to take over. Its regular bids do not show that: they reuse open
+ * Tests whether a standby could use a store to take over. A standby's bids do not show that: they reuse open
  * connections, and while there is a leader, they are rejected before they write anything.
  *
- * <p>The result changes only what is reported. The instance keeps bidding, because the leader's crash may remove the
- * obstacle, for example by freeing a connection.
+ * <p>The result changes only what is reported. The instance keeps bidding, because the leader's crash may resolve the
+ * error, for example by freeing a connection.
  */
 public final class StoreCheck implements PeriodicTask {
     /** A single login can time out on a busy server, so it takes this many failures to report an error. */
@@ -58,7 +58,7 @@ public final class StoreCheck implements PeriodicTask {
         this.dueAt = Deadline.after(interval.dividedBy(2), now);
     }
 
-    /** @param locked whether a transaction that this instance cannot end holds a lock that this instance needs */
+    /** @param locked whether this instance needs a lock that is held by a transaction that it cannot terminate */
     public static List<StoreCheck> ofBothStores(
             ElectionStores stores,
             LeaseStoreType leaseStore,
@@ -94,7 +94,7 @@ public final class StoreCheck implements PeriodicTask {
             reset(now);
             return;
         }
-        // Assume a failure, which is retried sooner. A passed check postpones the next one to the full interval.
+        // Schedule an early retry in case this check fails. If it passes, reset() restores the full interval.
         dueAt = Deadline.after(timing.renewInterval(), now);
         if (!inProgress) {
             inProgress = true;

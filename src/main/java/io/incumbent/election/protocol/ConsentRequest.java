@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param firstNumber the number of the first request since the last granted term renewal, which identifies the outage
  * @param ttl the leader's TTL, which is how long a promise must last
  * @param renewInterval the leader's renew interval, which together with the TTL determines when a standby vetoes
- * @param trustedFor what was left of the leader's validity period. Only the status uses it.
+ * @param trustedFor the remainder of the leader's validity period, which is used only for status reporting
  */
 public record ConsentRequest(
         Bid bid, Term term, long number, long firstNumber, Duration ttl, Duration renewInterval, Duration trustedFor) {

@@ -24,7 +24,7 @@ public record Wait(Code code, String detail, Optional<Duration> remaining) {
         RENEWAL,
         REDIS_UNREACHABLE,
         DATABASE_UNREACHABLE,
-        /** A transaction that this instance cannot end holds a lock that it needs. */
+        /** This instance needs a lock that is held by a transaction that this instance cannot terminate. */
         DATABASE_LOCKED,
         /** PostgreSQL responds, but the new connection that is needed to verify a term cannot be opened. */
         READ_BACK_UNREACHABLE,
@@ -34,7 +34,7 @@ public record Wait(Code code, String detail, Optional<Duration> remaining) {
         OTHER_DATABASE,
         /** The lease was written by another program, or the term never expires and has no valid TTL. */
         IMPOSSIBLE_RECORD,
-        /** PostgreSQL has been promoted, and the leader of a term that it has lost may still be active. */
+        /** A promoted PostgreSQL replica may lack the latest term, and that term's leader may still be active. */
         PROMOTION,
         /** Another bid holds the lease but has no term yet. */
         LEASE,

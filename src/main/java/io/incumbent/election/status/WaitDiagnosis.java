@@ -186,8 +186,8 @@ public final class WaitDiagnosis implements TransitionListener {
     }
 
     private Optional<Wait> pauseWait() {
-        // Maintenance mode lets the former leader claim again after a promotion. Only that instance can have this
-        // rejection during a pause, and it is waiting because of the promotion, not because of the pause.
+        // Maintenance mode lets the former leader claim again after a promotion. During a pause, only that instance can
+        // have a PROMOTION rejection, and it is waiting because of the promotion, not because of the pause.
         if (hasCode(lastRejection, Code.PROMOTION)) {
             return Optional.empty();
         }

@@ -60,7 +60,7 @@ public final class OutageLog {
     private final Map<String, FailureKind> failingOperations = new HashMap<>();
     /**
      * Why the service rejects calls, or null if it is unavailable or only times out. A rejection, such as a wrong
-     * password, also causes timeouts in the connection pool. The status keeps showing the rejection during those.
+     * password, also causes timeouts in the connection pool. The status then keeps showing the rejection.
      */
     private @Nullable FailureKind rejectionKind;
 
@@ -122,7 +122,7 @@ public final class OutageLog {
         this.clock = clock;
     }
 
-    /** Call this if the process shows only warnings. Its log would otherwise show outages but not their ends. */
+    /** Call this if the process logs only warnings, because its log would otherwise show outages but no recoveries. */
     public static void logRecoveriesAsWarnings() {
         recoveryLevel = Level.WARN;
     }

@@ -70,7 +70,6 @@ public class IntakeMeters {
         registry.gauge(name, owner, value);
     }
 
-    /** Registers the counter for the skipped runs of a schedule. */
     public Counter skippedRuns(String schedule) {
         return registry.counter("incumbent.schedules.skipped", "schedule", schedule);
     }

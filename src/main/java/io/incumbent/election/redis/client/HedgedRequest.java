@@ -60,7 +60,7 @@ final class HedgedRequest<S, T> {
         });
     }
 
-    /** Returns whether to start an attempt. Both the timer and the failure of the previous one try to start it. */
+    /** Returns true at most once per attempt, because both the previous attempt's timer and its failure start it. */
     private synchronized boolean markStarted(int index) {
         if (index != started || index == servers.size()) {
             return false;

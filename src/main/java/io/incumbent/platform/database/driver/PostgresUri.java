@@ -26,7 +26,7 @@ public final class PostgresUri {
 
     private static final Pattern SCHEME = Pattern.compile("(?i)postgres(?:ql)?://");
 
-    /** Matches what follows the credentials. It rejects an {@code @} before the query, which may end a password. */
+    /** Matches what follows the credentials. An {@code @} before the query fails, because it may end a password. */
     private static final Pattern LOCATION =
             Pattern.compile("(?<hosts>[^/?@]*)(?:/(?<database>[^?@]*))?(?:\\?(?<query>.*))?");
 
@@ -73,7 +73,7 @@ public final class PostgresUri {
         return isUri(url) ? parse(url).jdbcUrl() : withDriverNames(url.strip());
     }
 
-    /** Renames libpq's security parameters, which the driver ignores, unless the URL has the driver's name too. */
+    /** The driver ignores libpq's security parameters, so each gets the driver's name unless the URL has both. */
     private static String withDriverNames(String jdbcUrl) {
         return LIBPQ_SECURITY_PARAMETER.matcher(jdbcUrl).replaceAll(match -> {
             var name = LibpqParameters.driverName(match.group());

@@ -50,7 +50,7 @@ final class SourceParser {
         return source;
     }
 
-    /** Call this after parsing, when a configured setting that is still unread has no effect. */
+    /** Rejects settings that have no effect. Call this last, because it treats every unread setting as unused. */
     private void rejectUnusedSettings() {
         // Only a handshake condition reads verify-token. Any other unread setting belongs to another scheme.
         var unread = settings.unread();

@@ -79,8 +79,8 @@ public class SignalWriter {
         try {
             var toStore = new ArrayList<PendingSignal>(batch.size());
             for (var pending : batch) {
-                // A sender whose request has timed out will retry, so its signal is skipped. The exception is a signal
-                // that a standby may store, whose sender may never retry.
+                // A sender whose request has timed out will retry, so its signal is skipped. A signal that a standby
+                // may store is never skipped, because its sender might not retry.
                 boolean timedOut = pending.completion().isDone();
                 if (timedOut && !pending.row().signal().standbyMayStore()) {
                     // The sender already has a response, so this only frees the request's place in the intake.
@@ -247,7 +247,7 @@ public class SignalWriter {
     private boolean bisect(List<PendingSignal> batch, SQLException error) {
         int size = batch.size();
         if (size == 1) {
-            // If the ID is taken, an earlier attempt to store this signal has committed.
+            // A primary key violation means that an earlier attempt to store this signal has committed.
             completeAll(
                     batch,
                     SqlStates.isUniqueViolation(error, "signals_pk")
