@@ -19,7 +19,7 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
     private static final Duration INITIAL_RESTART_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
 
-    /** Returns the failures after one more, which occurred {@code age} ago and is the latest. */
+    /** Returns these failures plus a new latest one, which occurred {@code age} ago. */
     public RecentFailures plus(Duration age, boolean quick) {
         var timeBetweenFailures = sinceLatest.minus(age);
         var earlier = timeBetweenFailures.compareTo(WorkFailure.FORGET_AFTER) < 0 ? this : NONE;
@@ -61,7 +61,7 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
     }
 
     /**
-     * Returns whether the instance ranks below all instances for which this is false. Repeated failures count even
+     * Returns whether its failures rank the instance last, regardless of its priority. Repeated failures count even
      * after the backoff, or two preferred instances that fail rarely could pass leadership back and forth forever.
      */
     public boolean ranksLast(Duration renewInterval) {

@@ -122,7 +122,8 @@ final class Upstream {
 
     private boolean shouldReset() {
         if (!isIdle()) {
-            return route instanceof Route.Remote; // Tells the other proxy that this is not a half-close.
+            // A request is being aborted. Another proxy could mistake a normal close for a half-close, so reset.
+            return route instanceof Route.Remote;
         }
         if (mayBeSending) {
             return false; // A reset would discard the part of the request that the kernel has yet to send.

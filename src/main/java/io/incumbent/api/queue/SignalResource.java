@@ -77,7 +77,6 @@ class SignalResource {
         return UUID.fromString(text);
     }
 
-    /** Returns the response to a request that changed the status of a signal. */
     static Response statusResponse(UUID signal, DeliveryStatus status) {
         return Response.ok(Map.of("id", signal, "status", status)).build();
     }

@@ -31,7 +31,7 @@ record GroupChecks(InstanceIdentity identity, Timing timing) {
               FROM instances WHERE NOT stale AND (candidacy <> 'draining' OR is_leader) ORDER BY group_name, instance
             """;
 
-    /** A running instance. Its timing settings are empty if its release does not register them. */
+    /** A running instance. Its timing settings are empty if its version of Incumbent does not register them. */
     private record Instance(
             String group,
             String id,

@@ -83,7 +83,7 @@ public final class ConsentDriver implements TransitionListener {
         if (before instanceof Role.Standby && role instanceof Role.Bidding) {
             bidWithheld = !mayBid();
         }
-        // This instance may still be in the leader role after being replaced. It cannot bid until it has stepped down.
+        // A replaced leader may still be in the leader role. It cannot take over until it has stepped down.
         boolean couldLead = canTakeOver.getAsBoolean() && !(role instanceof Role.Leader);
         var context = new ConsentMachine.Context(role, couldLead, missesNotifications.getAsBoolean(), now);
         var result = machine.next(state, event, context);

@@ -12,7 +12,7 @@ public sealed interface Ineligibility {
             case Detached _ -> "detached";
             case Unhealthy _, FailedHealthCheck _ -> "unhealthy";
             case Backoff _ -> "backoff";
-            // The cordon command writes "cordoned" to the column, and the store does not replace that with this value.
+            // The cordon command itself stores "cordoned", and the heartbeat never replaces that with "ineligible".
             case ByOperator _, SteppingDown _ -> "ineligible";
         };
     }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * while the leader's own polls and renewals succeed.
  *
  * @param sightings also includes instances that are gone, so that an old heartbeat does not make them known again
- * @param departed the instances that have announced their departure. Redis may lose an announcement.
+ * @param departed the instances that have announced a permanent stop, remembered in case Redis loses the announcement
  * @param lastPollAt when the latest poll was sent, or empty if a renewal has failed since then
  */
 public record KnownInstances(Map<String, Sighting> sightings, Set<String> departed, Optional<Long> lastPollAt) {

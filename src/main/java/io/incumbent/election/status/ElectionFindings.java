@@ -41,7 +41,7 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         });
     }
 
-    /** A standby is not notified when a ride-through ends, so a recent renewal overrides what it last heard. */
+    /** Standbys are not notified when a ride-through ends, so a recent renewal is taken as proof that it has ended. */
     boolean isRidingThrough(Leader current) {
         boolean renewedRecently =
                 evidence.snapshot().isPresent() && overdueRenewal(current).isEmpty();

@@ -27,7 +27,7 @@ final class Outages {
     private static final String EXPIRED = "expired";
     private static final Set<String> PLANNED = Set.of("stepped_down", "shutdown", "failback");
 
-    /** The reasons for a release before which the leader was still able to act. */
+    /** The release reasons that imply that the leader was able to act until it released its term. */
     private static final Set<String> GRACEFUL =
             Set.of("stepped_down", "shutdown", "failback", "exited", "failed", "detached", "unhealthy");
 
@@ -79,7 +79,7 @@ final class Outages {
         var end = Objects.requireNonNullElseGet(gap.to(), () -> gap.from().plus(gapLength));
         boolean ongoing = gap.to() == null;
 
-        // A blocker does not say why the term ended, so a term without a release reason is then taken to have expired.
+        // If the stored cause is a blocker and there is no release reason, assume that the term expired.
         var lossReason = releaseReason.orElse(blocker.isPresent() ? EXPIRED : cause);
         var description = describe(gap.instance(), lossReason, blocker, /* holderIsRunning= */ false, ongoing);
         if (!ongoing && cause.equals(EXPIRED) && gapLength.compareTo(Timing.TAKEOVER_ALLOWANCE) > 0) {

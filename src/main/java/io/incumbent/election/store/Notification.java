@@ -30,7 +30,7 @@ public sealed interface Notification {
      *
      * @param term the term of the leader
      * @param number identifies the leader's request, and is repeated in the reply. It is 0 in an exchange with an
-     *     instance of an earlier release, which knows only {@code NOMINATED}, {@code ACCEPTED} and {@code READY}.
+     *     instance of an earlier version, which knows only {@code NOMINATED}, {@code ACCEPTED} and {@code READY}.
      */
     record HandoverMessage(Kind kind, String successor, Term term, long number) implements Notification {
 
@@ -70,8 +70,8 @@ public sealed interface Notification {
     String CONSENT_REQUESTED_TEXT = "consent requested by the leader";
 
     /**
-     * Has the form of a handover request to an instance named "-", so that earlier versions ignore it. A text that they
-     * cannot parse would make them bid.
+     * Earlier versions bid when they receive a text that they cannot parse. This text therefore has the form of a
+     * handover request to an instance named "-", which they ignore.
      */
     String RELEASE_ANNOUNCED_TEXT = "prepare - 0";
 

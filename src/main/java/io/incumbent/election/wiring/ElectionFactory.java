@@ -70,7 +70,7 @@ public final class ElectionFactory {
         var backend = environment.stores(); // The raw stores, which ElectionStores calls with timeouts.
         var calls = backend.calls();
 
-        // The stores. Only a lease in Redis can belong to a group that uses another database.
+        // The stores. A Redis server may be shared with instances that use another database, so its lease is guarded.
         Optional<OtherDatabaseGuard> databaseGuard = settings.leaseStore() == LeaseStoreType.REDIS
                 ? Optional.of(new OtherDatabaseGuard(backend.lease(), identity.group(), timing, ticker))
                 : Optional.empty();
@@ -138,7 +138,8 @@ public final class ElectionFactory {
         // The listeners, in the order in which they are called. The notifier precedes the logs, so that slow console
         // output cannot delay the reaction to a lost leadership.
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence, releases));
-        // EarlyLogin announces a release. Without Redis, the announcement would share its connection and delay it.
+        // EarlyLogin announces that the term is being released. Without Redis, the announcement would use the same
+        // connection as the release and delay it.
         if (settings.leaseStore() == LeaseStoreType.REDIS) {
             listeners.add(earlyLogin);
         }

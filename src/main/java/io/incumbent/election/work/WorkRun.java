@@ -29,7 +29,10 @@ public record WorkRun(
     /** Whether the run has failed. Each run fails at most once. */
     public enum Verdict {
         NONE,
-        /** The program stopped without a failure before it passed a check. The term's next run inherits the age. */
+        /**
+         * The program stopped before it passed a health check, but did not fail. The term's next run inherits the age,
+         * so that a restart does not reset the start timeout.
+         */
         RECYCLED_WHILE_STARTING,
         /** The work has failed, and is ending on its own. */
         ENDING,

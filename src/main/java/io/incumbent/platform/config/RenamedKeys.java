@@ -43,7 +43,6 @@ public final class RenamedKeys {
         return CURRENT_NAMES.getOrDefault(key, key);
     }
 
-    /** Returns the former name of a key, given its current name. */
     static Optional<String> formerName(String key) {
         return Optional.ofNullable(FORMER_NAMES.get(key));
     }

@@ -46,7 +46,7 @@ public record ProgramState(Phase phase, Goal goal) {
     /** Waiting for the restart backoff to end. */
     public record BackingOff(Term term, RecentFailures failures, Deadline startAt) implements Phase {}
 
-    /** About to start. The release of the term has been blocked, and leadership must now be checked once more. */
+    /** About to start. The term cannot be released until the program is gone. Leadership is checked once more first. */
     public record Starting(Term term, RecentFailures failures) implements Phase {}
 
     /**
@@ -74,7 +74,7 @@ public record ProgramState(Phase phase, Goal goal) {
      * The program has failed, and Incumbent exits once the leader has handed over or has found no standby.
      *
      * @param exitAt the earliest time to exit if there is no successor. A store outage may have caused the failure, so
-     *     the election gets until then to notice it. In that case, the program is restarted in place instead.
+     *     the election has until then to notice an outage. If it does, the program is restarted in place instead.
      * @param restart the phase to continue with if the program has to be restarted in place after all
      */
     public record Failed(Term term, int exitCode, Deadline exitAt, Phase restart) implements Phase {}

@@ -18,8 +18,8 @@ import java.util.concurrent.Executors;
  * Refreshes the JVM's cached address of one Redis host before each request.
  *
  * <p>If DNS stops responding, the JVM keeps using a cached address for a limited time after its last lookup. Redis
- * connections can stay open much longer, so without this refresh that time could be over. During a lookup, the JVM
- * gives the stale address to all other threads, so a connection attempt after this refresh rarely waits for DNS.
+ * connections can stay open much longer, so without this refresh the address could expire before a reconnect needs it.
+ * During a lookup, the JVM gives the stale address to all other threads, so a reconnect rarely waits for DNS.
  */
 final class HostRefresh {
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Terminates the lock holders that have stalled, and reports a blocker that remains. It is not thread-safe. */
 public final class LockInspector {
 
-    /** The interval while a holder persists between inspections. It is short enough to see a claim that it blocks. */
+    /** The inspection interval while a holder keeps its lock. It is short enough to catch a blocked claim waiting. */
     public static final Duration SHORT_INTERVAL = Duration.ofMillis(400);
 
     private static final Log LOG = Log.of(LockInspector.class);

@@ -35,8 +35,8 @@ public class SignalParser {
 
     /** Performs the checks that do not need the body. */
     public void checkHead(IntakeRequest.Head head, ResolvedSource source) {
-        // Some handshakes (verification challenges) need no authentication, and only the body identifies them. The
-        // head is therefore authenticated now only if the request cannot be one of those.
+        // Some handshakes (verification challenges) need no authentication, and only the body identifies them. The head
+        // is therefore authenticated now only if the request cannot be an unauthenticated handshake.
         if (source.possibleHandshakes(head).stream().allMatch(Handshake::isAuthenticated)) {
             source.authentication().checkHead(head);
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Describes how a provider signs its requests. Of a list of locations, the first one that has a value is used.
+ * Describes how a provider signs its requests. In each list of locations, the first with a value is used.
  *
  * @param provider the name of the provider, for error messages
  * @param locations the locations of the signatures
@@ -55,7 +55,7 @@ public record SignatureFormat(
         }
     }
 
-    /** The prefix identifies the timestamp if it is one of several parts of a value, as in {@code t=1,v1=a}. */
+    /** Where to find the signed timestamp. In a value such as {@code t=1,v1=a}, the prefix selects its part. */
     public record Timestamp(List<Location> locations, Optional<String> prefix) {}
 
     static SignatureFormat standardWebhooks() {

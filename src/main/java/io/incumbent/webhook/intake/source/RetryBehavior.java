@@ -21,7 +21,7 @@ public record RetryBehavior(
         /** How long the provider waits for a response. The interval counts from the response. */
         private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
-        /** If an instance read the previous request late, the resend appears to be early. This allows for that. */
+        /** Allows for a resend that appears to be early because an instance read the previous request late. */
         private static final Duration EARLY_TOLERANCE = Duration.ofSeconds(1);
 
         /** Allows for delays at the provider and in the network. */

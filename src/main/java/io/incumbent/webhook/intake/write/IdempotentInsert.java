@@ -108,7 +108,7 @@ public class IdempotentInsert {
 
         var outcomes = insertOrFind(connection, batch, term);
         insertVariants(connection, batch, term, outcomes, signal -> signal.key().qualifiedBy(signal.bodyDigest()));
-        // If the sender has used the text of the qualified key as an event ID, that key is taken too. Use a unique one.
+        // A sender may have used the text of a qualified key as an event ID. Such a variant gets a unique key instead.
         insertVariants(connection, batch, term, outcomes, _ -> SignalKey.unique());
         return batch.stream().map(row -> requireNonNull(outcomes.get(row.id()))).toList();
     }
