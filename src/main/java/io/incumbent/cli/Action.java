@@ -34,9 +34,9 @@ public sealed interface Action {
     /** Runs a command through PostgreSQL, because no local instance of the group serves HTTP. */
     record QueryDatabase(ToIntFunction<ElectionSource> command) implements Action {}
 
-    /** Runs a command that first looks up in PostgreSQL whether the local instance uses the same database. */
+    /** Runs a command that first checks whether the local instance has a heartbeat in the configured database. */
     record VerifyInstance(ToIntFunction<ElectionSource> command) implements Action {}
 
-    /** Looks up the health of the local instance in PostgreSQL, because it does not serve the health probes. */
+    /** Looks up the local instance's health in PostgreSQL, because no instance of the group serves health probes. */
     record QueryHealth(boolean observerResponds) implements Action {}
 }

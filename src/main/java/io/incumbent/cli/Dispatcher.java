@@ -167,8 +167,8 @@ final class Dispatcher {
     }
 
     /**
-     * Checks the health if no instance of the group serves health probes. A configured instance may be
-     * {@code incumbent run}, whose health only PostgreSQL shows. If none is configured, an observer must respond.
+     * Checks the health when no instance of the group serves health probes. If the settings describe an instance, it
+     * may be {@code incumbent run}, whose health only PostgreSQL shows. Otherwise, an observer must respond.
      */
     private static Action checkWithoutProbes(boolean observerResponds) {
         return LocalInstance.hasInstanceSettings()

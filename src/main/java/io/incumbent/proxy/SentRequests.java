@@ -72,10 +72,11 @@ final class SentRequests {
         }
     }
 
-    /** A stream expires with its term. For any other request, the first call after the term starts the grace period. */
+    /** A stream expires with its term. Other requests get a grace period once this method sees that the term ended. */
     private boolean hasExpired(Exchange exchange, Route route, long now) {
         boolean stream = exchange.response().isStream();
-        // The former leader may have sent the whole response, so a slow client resets the grace period.
+        // The former leader may already have sent the whole response, which only a slow client is holding up. The grace
+        // period therefore starts over whenever the client's connection is not writable.
         boolean heldUpByClient = route instanceof Route.Remote
                 && !stream
                 && !exchange.connection().channel().isWritable();

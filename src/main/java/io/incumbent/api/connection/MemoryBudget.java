@@ -54,7 +54,7 @@ final class MemoryBudget {
         return excess;
     }
 
-    /** Of the connections over half the size of the largest, picks the longest idle, so that new requests get in. */
+    /** Picks the longest-idle connection that uses over half as much as the largest. This spares new requests. */
     private Channel chooseConnectionToClose() {
         long largest = Collections.max(bytesByConnection.values());
         return bytesByConnection.entrySet().stream()

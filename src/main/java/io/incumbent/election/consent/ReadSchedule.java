@@ -8,8 +8,8 @@ import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
 /**
- * Decides when a standby reads the mailbox in Redis, which holds the leader's request for consent and the replies. In a
- * healthy group, it never does. Reads, replies and bids share a rate limit of ten requests to Redis per second.
+ * Decides when a standby reads the mailbox in Redis, which holds the leader's request for consent and the replies. A
+ * healthy group needs no reads. Reads, replies and bids share a rate limit of ten requests to Redis per second.
  *
  * @param leaseExpiry when the lease of the last known leader expires. After that, no leader can send a request.
  * @param busyWithBid whether the latest bid failed or won the lease. A failed bid is retried, and a won lease is
@@ -29,7 +29,7 @@ record ReadSchedule(
     /**
      * Returns when to read next, or empty if there is no reason to.
      *
-     * @param hasRequest whether the leader has asked recently, so that another request or a release may follow
+     * @param hasRequest whether the leader recently requested consent, so another request or a release may follow
      */
     Optional<Deadline> dueAt(boolean hasRequest, boolean missesNotifications, long now) {
         if (notified) {

@@ -54,14 +54,14 @@ public final class ApplicationHealth {
         }
     }
 
-    /** Returns the health. A program has none while it is starting, stopping or stopped. */
+    /** Returns the health status, or empty for a program that is starting, stopping or stopped. */
     public Optional<LeadershipState.Application> status() {
         var state = work.current().run().state();
         boolean known = !settings.policy().checksProgram() || state == WorkState.RUNNING || state == WorkState.FAILED;
         return known ? Optional.of(status) : Optional.empty();
     }
 
-    /** Blocks to run the startup or liveness probe. If it passes and the run is not ready, readiness is probed. */
+    /** Runs the startup or liveness probe and, if it passes but the run is not ready, the readiness probe. Blocks. */
     public void check(long run) throws InterruptedException {
         var current = work.current().run();
         var kind = current.awaitsCheck() && settings.probes().containsKey(Kind.STARTUP) ? Kind.STARTUP : Kind.LIVENESS;
@@ -79,8 +79,8 @@ public final class ApplicationHealth {
         if (tooEarly && kind != Kind.LIVENESS) {
             return new Probe.Failed("the initial delay has not elapsed");
         }
-        // A liveness probe is skipped during its initial delay, unless the program has yet to pass its first check,
-        // because requests wait for that check. Until then, failures do no harm: only the start timeout can fail it.
+        // A liveness probe is skipped during its initial delay, except before the program's first successful check,
+        // because requests wait for that check. An early failure is harmless: only the start timeout can fail that run.
         if (tooEarly && !current.awaitsCheck()) {
             return Probe.PASSED;
         }

@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * What an instance publishes about riding through a PostgreSQL outage.
  *
- * @param canConsent whether it would consent to another leader's request
- * @param obstacle why it could not ride through as the leader
+ * @param canConsent whether this instance, as a standby, would consent to the leader's ride-through
+ * @param obstacle why this instance could not ride through if it were the leader
  * @param warning why a ride-through would be unsafe
- * @param assessed whether it is the leader, is configured to ride through, and has looked for obstacles
- * @param redisReplicas the most online Redis replicas that it knows of
+ * @param assessed whether this instance is the leader, is configured to ride through, and has looked for obstacles
+ * @param redisReplicas the highest number of online Redis replicas that this instance knows of
  */
 public record RideThroughReport(
         boolean canConsent, Optional<String> obstacle, Optional<String> warning, boolean assessed, int redisReplicas) {

@@ -91,7 +91,7 @@ public final class LeaderlessMonitor implements TransitionListener {
             case READ_BACK_UNREACHABLE -> storeOutageReason(code, Store.READ_BACK);
             case DATABASE_LOCKED, CANDIDACY, OTHER_DATABASE, IMPOSSIBLE_RECORD, PAUSED, PROMOTION ->
                 Optional.of(new GapReport.Reason(code.toString(), Optional.empty()));
-            // Apart from LEASE and TERM, these affect only this instance and do not explain why no other was elected.
+            // LEASE and TERM are normal waits. The rest affect only this instance and do not explain a group's gap.
             case APPLICATION, OPERATOR, DATABASE, REGISTRATION, RENEWAL, LEASE, TERM -> Optional.empty();
         });
     }

@@ -81,9 +81,10 @@ public final class Election {
                         shouldBid ? new AcquireLease(bid, Optional.empty(), timeout) : new ProbeLease(bid, timeout));
             }
             case Event.ReleaseNotified(var isSuccessor, var released) -> {
-                // A release normally leads to a bid after some jitter, and not before the rate limit (notBefore). The
-                // successor, and a standby whose known leader has released, skip both, because the others may wait for
-                // them as successor or by rank. This cannot flood the store: each leader releases its lease only once.
+                // After a release notification, a standby normally waits for some jitter and for the rate limit
+                // (notBefore). It bids immediately if it is the successor, or if the leader that it knows has released
+                // the lease, because the other standbys may be waiting for it as the successor or for its higher rank.
+                // This cannot flood the store: each leader releases its lease only once.
                 boolean leaderReleased = released.isPresent()
                         && released.equals(role.leader().map(it -> it.record().bid()));
                 var bidAt = isSuccessor || leaderReleased
@@ -93,8 +94,8 @@ public final class Election {
                         role.bidAt().earlier(bidAt), role.notBefore().earlier(bidAt));
                 yield Step.to(sooner.withoutKnownLeader());
             }
-            // During a promise not to bid, each bid that was due became a probe of the lease. The last probe already
-            // waited for the rate limit, so the real bid can follow immediately.
+            // While this standby had promised not to bid, it only probed the lease whenever a bid was due. The last
+            // probe already waited for the rate limit, so the real bid can follow immediately.
             case Event.PromiseEnded() -> Step.to(role.withSchedule(new Deadline(now), new Deadline(now)));
             case Event.ClockJumped() -> Step.to(role.withoutKnownLeader());
             case Event.StopRequested _ -> Step.to(new Stopped(role.bid()));

@@ -33,8 +33,8 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
     Optional<Deadline> wakeAt(SessionState state, Optional<Held> held) {
         var grantDeadline =
                 switch (state.grant()) {
-                    // While the stop timeout is waived, the deadline keeps moving. Wake at the stop timeout too, to
-                    // report the work as overdue.
+                    // During a failback, the stop timeout is waived and the session's deadline keeps being extended. A
+                    // tick is still due at the stop timeout, to report the work as overdue.
                     case Grant.Active active
                     when state.stopLimit() == SessionState.StopLimit.WAIVED ->
                         active.stopTimeoutAt().map(active.deadline()::earlier);

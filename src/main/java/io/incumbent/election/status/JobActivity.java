@@ -41,7 +41,7 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
         return hasIdleGap && !needsLeader(latest, evidence.snapshot().orElseThrow(), evidence.local());
     }
 
-    /** Returns empty if the group has no job. Old runs alone do not count, because a group can be repurposed. */
+    /** Returns the job's status, or empty if there is no job. Old runs do not count: a group can be repurposed. */
     Optional<JobStatus> status() {
         if (evidence.job().isEmpty() && !isIdle() && !isRunning()) {
             return Optional.empty();
@@ -105,7 +105,8 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
             return List.of();
         }
         var findings = new ArrayList<Finding>();
-        // A claim blocker is reported elsewhere only as the cause of an outage, but it would also stop the next run.
+        // Other findings mention a PostgreSQL backend that blocks the election only as the cause of an outage. An idle
+        // group has no outage, but the backend would also block the job's next run.
         if (isIdle() && evidence.claimBlocker().isPresent()) {
             var blocker = LockHolder.diagnosis(evidence.claimBlocker().get());
             findings.add(Finding.of(blocker.problem()).withAction(blocker.fix()));

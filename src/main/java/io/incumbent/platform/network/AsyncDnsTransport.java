@@ -57,7 +57,7 @@ public final class AsyncDnsTransport extends JDKTransport {
         };
     }
 
-    /** Hides a hostname from Netty's resolver, which passes addresses of unknown types to the channel unchanged. */
+    /** Wraps a hostname so that Netty does not resolve it: Netty passes unknown address types on unchanged. */
     private static final class NamedAddress extends SocketAddress {
 
         private static final long serialVersionUID = 1;

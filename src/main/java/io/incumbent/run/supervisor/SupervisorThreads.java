@@ -6,7 +6,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the supervisor's blocking work, so that it cannot delay the deadline. */
+/** Runs the supervisor's blocking work on separate threads, so that the program is still killed on time. */
 final class SupervisorThreads {
 
     /**

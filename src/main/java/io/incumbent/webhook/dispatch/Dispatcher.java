@@ -222,7 +222,8 @@ final class Dispatcher {
 
         schedule.planClaims(this::freeCapacity, now).forEach(claimRunner::start);
         if (schedule.activeClaims() == 0) {
-            // While a claim call is running, the completions wait instead, because the next call may record them.
+            // Record ordered completions separately only if no claim call is running. Otherwise, the next claim call
+            // may record them, which saves a commit.
             inProgress.orderedCompletions().reportWithoutClaim();
         }
         return Durations.min(timeUntilClaim(freeCapacity(), now), untilExtension);

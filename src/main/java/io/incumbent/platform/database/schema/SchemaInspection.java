@@ -51,8 +51,8 @@ public record SchemaInspection(
         var location = SchemaLocation.read(connection, config);
         try {
             location.requireNoOtherInstallation(config);
-            // Older installations may share a group name, each with its own Redis server. They have set neither
-            // schema.name nor schema.allow-multiple, which were added later, so the check is skipped in that case.
+            // Older installations in one database may share a group name, each with its own Redis server. To keep them
+            // working, the group is checked only if schema.name or schema.allow-multiple, both added later, is set.
             if (location.installed() && (config.name().isPresent() || config.allowMultiple())) {
                 location.requireGroupNotElsewhere(connection, identity.group());
             }

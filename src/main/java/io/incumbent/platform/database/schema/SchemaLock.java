@@ -55,14 +55,14 @@ final class SchemaLock {
     }
 
     /**
-     * Prepares a new connection for {@link #useSingleMessages}. If the driver sends a named statement as a single
-     * message, it forgets that statement's columns, and the next regular execution fails.
+     * Disables named prepared statements on a new connection, which {@link #useSingleMessages} requires. If the driver
+     * sends a named statement as a single message, it forgets the columns, and the next regular execution fails.
      */
     static void disableNamedStatements(Connection connection) throws SQLException {
         connection.unwrap(BaseConnection.class).setPrepareThreshold(0);
     }
 
-    /** Shortens the idle timeout before migrating, because a stalled migration blocks instances with its locks. */
+    /** Shortens the idle timeout before migrating, because the locks of a stalled migration block other instances. */
     static void limitStalls(Connection connection, Duration limit) throws SQLException {
         Sql.execute(
                 connection,
