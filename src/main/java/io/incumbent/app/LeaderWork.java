@@ -37,7 +37,8 @@ record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<Program
         if (program.isPresent() && program.get().isUnhealthy()) {
             program.get().drain(); // A hung program would make each of the following waits last until its timeout.
         }
-        // Once the session has ended, stop waiting for deliveries: no replica can work until this term is released.
+        // If no session can work in this term anymore, stop waiting for deliveries, because no other replica of the
+        // application can work until the term is released.
         dispatch.pause(sessions::isOver);
         proxy.drain();
         if (program.isPresent()) {

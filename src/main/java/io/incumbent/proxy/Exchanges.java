@@ -244,7 +244,7 @@ final class Exchanges {
         metrics.recordError(error);
     }
 
-    /** Returns false if the application may have closed a connection only because it was being stopped. */
+    /** Returns false if the route's local application is stopping or stopped, so its close may truncate a response. */
     boolean isServing(Route route) {
         return routes.isServing(route);
     }

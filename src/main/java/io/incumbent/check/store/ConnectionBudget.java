@@ -22,7 +22,7 @@ final class ConnectionBudget {
                               AND has_table_privilege(attrelid, 'SELECT'))
             """;
 
-    /** Excludes gracefully stopped instances. Reads candidacy through JSON, because the first release lacks it. */
+    /** Excludes gracefully stopped instances. Uses JSON because the first release's view has no candidacy column. */
     private static final String SELECT_DEMAND = """
             SELECT coalesce(sum(connections_max), 0), coalesce(max(connections_max), 0)
               FROM instances i

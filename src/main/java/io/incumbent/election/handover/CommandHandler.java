@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * Applies the operator commands that {@link GroupPoller} reads.
  *
  * <p>Maintenance mode and cordons are enforced by the claim statement, which reads their current state from PostgreSQL.
- * The cached pause is therefore only used for reporting, and the cached cordon only keeps this instance from bidding.
+ * The cached maintenance mode is therefore only reported, and the cached cordon only keeps this instance from bidding.
  */
 public final class CommandHandler {
 
@@ -35,7 +35,7 @@ public final class CommandHandler {
     private final ElectionStores stores;
     private final Handover handover;
 
-    /** The step-down commands of {@link #term} that have been started, by ID. Polls list them until they end. */
+    /** The IDs of the step-down commands started in {@link #term}. Each poll lists a command again until it ends. */
     private final Set<Long> started = new HashSet<>();
 
     /** The reasons for the rejected commands of {@link #term}, by ID. PostgreSQL may not have recorded them yet. */
@@ -57,7 +57,7 @@ public final class CommandHandler {
         return pause;
     }
 
-    /** A step-down command starts a cooldown unless it was rejected. Returns the IDs of the rejected commands. */
+    /** Returns the IDs of the rejected step-down commands, which the poll ignores when it computes the cooldown. */
     Set<Long> rejected() {
         return Set.copyOf(rejections.keySet());
     }

@@ -30,8 +30,8 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
     }
 
     /**
-     * Handles PostgreSQL's report of a promotion. A trusted leader renews its term again, and any other asks Redis to
-     * vouch. Either request is exempt from the rate limit, because it is sent only once per promotion.
+     * Handles PostgreSQL's report of a promotion. A leader that is still trusted renews its term again. Otherwise, it
+     * asks Redis to vouch. Neither request is rate-limited, because it is sent only once per promotion.
      */
     private Step onInherited(Leader role, TermResponse.Inherited response, long now) {
         if (role.continuity().knowsOf(response)) {
@@ -54,7 +54,7 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
         if (continuity.isVouchedFor(sentAt) || isTrusted(role, now)) {
             return renewOnNewTimeline(next, now);
         }
-        // Only a request sent after the promotion can vouch. If this was one, no other evidence will follow.
+        // Only a request sent after the promotion can vouch. If such a request does not, no evidence will follow.
         return continuity.followsPromotion(sentAt)
                 ? stepDownTransitions.stepDown(role, EndReason.EXPIRED, now)
                 : Step.to(next);

@@ -28,7 +28,10 @@ record SessionState(
 
     enum StopLimit {
         ENFORCED,
-        /** A failback can wait, so the session's deadline keeps being extended to avoid two active replicas. */
+        /**
+         * A failback is not urgent, so a session that is slow to stop keeps getting its deadline extended. This
+         * prevents two replicas of the application from being active at once.
+         */
         WAIVED,
         /** The stop timeout was waived, and has passed. */
         EXCEEDED
@@ -39,7 +42,7 @@ record SessionState(
      *
      * @param readyUntil until when the session counts as ready to start work, or empty if it does not
      * @param woken whether it has been sent {@link Response.Wake} since its latest request
-     * @param strict whether the client announces every stop, so that any other close is a crash
+     * @param strict whether the client announces every stop, so that a close without an announcement is a crash
      */
     record Session(Optional<Deadline> readyUntil, boolean woken, boolean strict) {
 

@@ -179,7 +179,7 @@ final class WorkTransition {
             return;
         }
         recordFailure(failure, Verdict.ENDING);
-        // Work that restarts gets further attempts in this term, unless it keeps failing, counting this failure.
+        // Work that restarts keeps the term, unless it recently failed in an earlier term or is now at the limit.
         if (restarts && (failedInEarlierTerm || failuresInTerm.hasReachedLimit())) {
             failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, run.number()));
         }

@@ -3,7 +3,7 @@ package io.incumbent.platform.tls;
 import java.io.IOException;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Follows the rotation of TLS files. If changed files are invalid, the previous certificates stay in use. */
+/** Reloads TLS files when they change. If the new files are invalid, the previous certificates stay in use. */
 public final class ReloadingTls {
 
     private final FileCache<TlsMaterial> cache;

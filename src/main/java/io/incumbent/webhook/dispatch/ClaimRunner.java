@@ -17,8 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Runs the claims that the {@link ClaimSchedule} has planned, starts their deliveries, and reports back to it. After a
- * claim, it also runs {@link QueueMaintenance} if that is due.
+ * Runs the claims that the {@link ClaimSchedule} has planned, starts their deliveries, and reports each result to the
+ * schedule. After a claim, this class also runs {@link QueueMaintenance} if that is due.
  */
 record ClaimRunner(
         ClaimStore claims,

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Follows the lock holders from one query to the next. A holder is due for termination once it has waited for its
- * client for longer than its limit without making progress. This class performs no I/O, and is not thread-safe.
+ * Tracks the transactions that hold Incumbent's locks across successive queries. A holder is due for termination once
+ * it has waited for its client for longer than its limit without making progress. Performs no I/O. Not thread-safe.
  *
  * <p>All times count from this process's own observations, so that neither the server's clock nor the work that a
  * transaction did before it took the lock can shorten a limit.
@@ -23,7 +23,7 @@ final class StallTracker {
      *
      * @param firstSeen when it was first seen with a lock
      * @param unchangedSince when it was last seen to make progress, or was last due for termination
-     * @param blocking whether a statement has ever waited for it. This stays true, because such waits time out.
+     * @param blocking whether a statement has ever waited for it. It stays true after that statement has timed out.
      */
     private record Observation(LockHolder holder, long firstSeen, long unchangedSince, boolean blocking) {
 
@@ -43,7 +43,7 @@ final class StallTracker {
 
     /**
      * Records the result of a query, and returns the holders to terminate. Their limit starts over, so a holder that
-     * survives is returned again only after it has elapsed once more.
+     * survives termination is returned again only after its limit has elapsed a second time.
      *
      * @param now a time after the response has arrived
      */

@@ -63,7 +63,7 @@ public final class Sql {
             this(sql, Arrays.<@Nullable Object>asList(values), /* cached= */ true, /* indivisible= */ false);
         }
 
-        /** The timeouts last for one transaction, so in autocommit mode they must share the request's round trip. */
+        /** Prepends the timeouts. They last for one transaction, so an autocommit request must not be split. */
         private Request precededBy(TransactionTimeouts timeouts, boolean autoCommit) {
             var allValues = new ArrayList<@Nullable Object>(timeouts.values());
             allValues.addAll(values);

@@ -14,8 +14,8 @@ import org.postgresql.util.PSQLState;
 import org.postgresql.util.PSQLWarning;
 
 /**
- * Limits the number of commits that wait for a synchronous standby. No timeout ends such a wait, and canceling it would
- * make an unreplicated write visible.
+ * Limits the number of commits that wait for a synchronous PostgreSQL replica. No timeout ends such a wait, and
+ * canceling it would make an unreplicated write visible.
  *
  * <p>A client that abandons a commit closes its connection, but the backend keeps waiting. More backends can therefore
  * start to wait only through new connections. A connection that is opened during a stall queries the server before each
@@ -28,7 +28,7 @@ public final class ReplicationWaits {
      * acknowledgment. They are recognized by their role and their locks in this schema, since PgBouncer does not
      * reliably forward the application name. Locking the dummy relation {@code route} makes a pooler use the primary.
      *
-     * <p>A standby that has just become synchronous releases the waiting commits only with its next reply, which takes
+     * <p>A replica that has just become synchronous releases the waiting commits only with its next reply, which takes
      * up to ten seconds on an idle server. To prompt that reply, the query takes a transaction ID if it finds a commit,
      * so that the end of its transaction writes a WAL record.
      */

@@ -118,7 +118,7 @@ final class TargetLimits {
         return permit.generation() == breaker(permit.fresh()).generation();
     }
 
-    /** A change of the breaker's state or a hold invalidates a permit. */
+    /** Returns whether a permit may still be used, which is false after a breaker state change or during a hold. */
     boolean isValid(Permit permit, long now) {
         return isCurrent(permit)
                 && !remainingHold(now).isPositive()

@@ -155,7 +155,7 @@ final class Connections {
     }
 
     private RequestOptions requestOptions(InetAddress address, Duration timeout) {
-        // A tunnel through a proxy has its own timeout. It only cleans up, so it must expire after the request's.
+        // The timeout of a proxy tunnel only cleans up an abandoned attempt, so it must expire after the request's.
         var tunnelTimeout = connectTimeout.plusSeconds(1);
         return route.requestOptions(address, tunnelTimeout).setConnectTimeout(Math.max(1, timeout.toMillis()));
     }
