@@ -32,7 +32,7 @@ final class ProxiedResponse {
         this.client = client;
     }
 
-    /** Tells the proxy that forwarded the request to send the body, now that an application has the request. */
+    /** Tells the forwarding instance's proxy to send the body, now that the request has reached an application. */
     void sendAccepted() {
         var response = interim();
         response.headers().set(Headers.ACCEPTED, "true");
@@ -109,7 +109,10 @@ final class ProxiedResponse {
         return !sentUntilClose;
     }
 
-    /** Call this if the response ends while the client is still sending. A half-close ends a body without framing. */
+    /**
+     * Call this if the response ends while the client is still sending. If the response body has no framing, this
+     * half-closes the connection, so that the client sees the end of the body and can finish its upload.
+     */
     void endBeforeUpload() {
         if (sentUntilClose) {
             client.shutDownOutput();

@@ -28,7 +28,7 @@ final class WaitQueue<T> {
     /** When the window began to grow, or empty if the next release starts a new window. */
     private OptionalLong releasingSince = OptionalLong.empty();
 
-    /** Adds a request. One that could not be sent after its release keeps its place at the front. */
+    /** Adds a request. A request that was released but could not be sent returns to the front of the queue. */
     void add(T request) {
         releasingSince = OptionalLong.empty();
         if (released.remove(request)) {

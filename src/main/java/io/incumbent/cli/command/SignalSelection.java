@@ -70,7 +70,6 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         return "/signals/" + ApiClient.encode(id);
     }
 
-    /** Returns the filters as a request body. */
     ObjectNode filter() {
         var filter = JsonNodeFactory.instance.objectNode();
         FILTERS.forEach((option, field) ->
@@ -78,7 +77,10 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         return filter;
     }
 
-    /** Names a replay by its filters as typed, so a relative time stays the same. The source is matched separately. */
+    /**
+     * Returns the name by which the instance continues an interrupted replay when the command is repeated. It uses the
+     * filters as typed, so that a relative time yields the same name. The source is matched separately.
+     */
     String filterText() {
         return BULK_FILTERS.stream()
                 .filter(invocation::has)
@@ -96,7 +98,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         requireOrder(Options.RECEIVED_AFTER, Options.RECEIVED_BEFORE);
         requireOrder(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE);
         if (invocation.has(Options.COMPLETED_AFTER)) {
-            return filter(); // The server itself ends a range of completion times when the replay begins.
+            return filter(); // The server excludes signals that complete after the replay begins.
         }
         var before = invocation.option(Options.RECEIVED_BEFORE, Instant.class);
         // Use the instance's clock, because this host's clock may be far from the database's.
@@ -113,7 +115,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         }
     }
 
-    /** An unknown source is not an error, because it can be paused before its first webhook arrives. */
+    /** An unknown source is only a warning, because an operator may pause a source before its first webhook arrives. */
     void warnAboutUnknownSource() {
         invocation.option(Options.SOURCE, String.class).ifPresent(source -> {
             var known = api.find("/queue").stream()

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What this instance publishes to the others through its row in PostgreSQL. Only the periodic poll writes the store
- * error, and the other writes to the row carry the remaining values. This class is thread-safe.
+ * What this instance publishes to the others through its row in PostgreSQL. {@link #storeError} is written only by the
+ * periodic {@code PollQuery}, and the remaining values by the other writes to the row. This class is thread-safe.
  */
 public final class Advertisement {
 

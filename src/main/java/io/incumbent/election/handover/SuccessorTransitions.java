@@ -70,7 +70,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
             draft.emit(new HandoverCommand.LogAwaitingStandby(draft.request().searchTimeout(machine.timing())));
         }
         // A standby that failed earlier is better than stepping down without a successor. Once the backoff is at its
-        // maximum, a forced request therefore tries those standbys again, unless they interrupted the work.
+        // maximum, a forced request therefore retries those standbys, unless the work was drained for them.
         query(forced && search.hasMaxBackoff() ? next.withoutHarmlessFailures() : next);
     }
 
@@ -107,7 +107,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
     }
 
     void send(Search search, Kind kind, Successor successor, Deadline giveUpAt) {
-        // A successor that cannot prepare runs an earlier release, whose messages are not numbered.
+        // A successor that cannot prepare runs an earlier version, whose messages are not numbered.
         long number = successor.supportsPreparation() ? ++draft.messageNumber : 0;
         var message = new HandoverMessage(
                 kind, successor.instance(), draft.leadership().orElseThrow().term(), number);

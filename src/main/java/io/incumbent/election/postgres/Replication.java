@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * How the PostgreSQL primary replicates. In the queries, {@code FOR KEY SHARE} and the dummy table {@code route} lock
- * nothing. They keep a pooler such as Pgpool-II from sending a query to a standby.
+ * nothing. They keep a pooler such as Pgpool-II from sending a query to a replica.
  *
  * @param standbyNames the value of {@code synchronous_standby_names}
  */
@@ -19,14 +19,14 @@ public record Replication(String standbyNames, List<Client> clients) {
     private static final String SELECT_STANDBY_NAMES =
             "SELECT current_setting('synchronous_standby_names') FOR KEY SHARE";
 
-    /** Only logical replication clients have a database ({@code datid}). The state requires pg_read_all_stats. */
+    /** Only logical replication clients have a database ({@code datid}). Reading state needs pg_read_all_stats. */
     private static final String SELECT_CLIENTS = """
             SELECT r.application_name, r.state,
                    a.datid IS NULL AND r.application_name NOT IN ('pg_basebackup', 'pg_receivewal') AS is_standby
               FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid), (SELECT) route FOR KEY SHARE OF route
             """;
 
-    /** Calls what {@code incumbent_timeline()} calls, because the schema may not exist yet. */
+    /** Uses the same functions as {@code incumbent_timeline()}, which may not have been created yet. */
     private static final String SELECT_WAL_FILE = "SELECT pg_walfile_name(pg_current_wal_lsn()) FOR KEY SHARE";
 
     /** The long form of {@code synchronous_standby_names}, as in {@code ANY 2 (a, b)}. */
@@ -87,7 +87,7 @@ public record Replication(String standbyNames, List<Client> clients) {
         return quoted == null ? name.group() : quoted.replace("\"\"", "\"");
     }
 
-    /** Returns whether a standby is connected for which no commit ever waits. */
+    /** Returns whether a replica is connected for which no commit ever waits. */
     public boolean hasAsynchronousStandby() {
         return clients.stream().anyMatch(client -> client.isStandby() && !isListed(client));
     }

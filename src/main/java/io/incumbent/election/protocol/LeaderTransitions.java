@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * The state transitions of a leader. The leader renews the lease and the term in parallel, and its validity period ends
- * when either one expires. A leader <i>must yield</i> once a standby should take over. It then sends reads instead of
- * renewals to a failing store, so that its lease or term there can expire.
+ * when either one expires. A leader <i>must yield</i> (let a standby take over) once that period has ended, or after a
+ * veto. It then sends reads instead of renewals to a failing store, so that its lease or term there can expire.
  */
 record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDownTransitions) {
 
@@ -111,7 +111,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
 
     /**
      * The lease is renewed unless the leader is waiting for PostgreSQL alone, or for the standbys' consent to a
-     * ride-through. If that consent never came, a renewal would only have delayed the successor.
+     * ride-through. The consent may never come, and a renewed lease would then only delay the successor.
      */
     private static boolean mayRenewLease(Leader role) {
         var renewals = role.renewals();
@@ -144,8 +144,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * After a veto, the leader lets its term expire even if PostgreSQL responds again. Another renewal could take
      * effect without a response, which would delay the failover beyond its limit.
      *
-     * <p>A term that is still held suggests such renewals. The leader then also waits for its lease to expire, because
-     * no standby can take over before that. If it finds the term free at once, it renews it, and its work continues.
+     * <p>If a read finds the term still held, an unconfirmed renewal has probably taken effect. The leader then also
+     * waits for its lease to expire, because no standby can take over before that. If the first read finds the term
+     * free, the leader renews the term and its work continues.
      */
     private Step onTermRead(Leader role, ReadResponse response, long now) {
         var timing = deadlines.timing();
@@ -159,7 +160,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return onRead(role, response, role.renewals().withTerm(term.afterRead(response, timing, now)), now);
     }
 
-    /** Redis expires the lease one safety margin after its trust ends, or two margins if its clock is slow. */
+    /**
+     * Redis expires the lease one safety margin after {@code leaseTrust}, or two margins if the Redis clock is slow.
+     */
     private long latestLeaseExpiry(Leader role) {
         return role.leaseTrust().nanos() + 2 * deadlines.timing().margin().toNanos();
     }
@@ -209,7 +212,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case LeaseResponse.Rejected(var _, var highestTerm, var _, var _)
             when highestTerm.isGreaterThan(role.record().term()) ->
                 stepDownTransitions.stepDown(role, EndReason.SUPERSEDED, now);
-            // The holder is a candidate without a term, which PostgreSQL is about to reject. Remain the leader.
+            // A candidate without a term holds the lease. PostgreSQL will reject its claim, so remain the leader.
             case LeaseResponse.Rejected _ ->
                 Step.to(scheduleRetry(role.withRenewals(role.renewals().withLease(new RenewalState.Pending())), now));
             case LeaseResponse.Reserved _ -> Step.to(role); // This is a late response to the original lease request.
@@ -283,9 +286,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /**
-     * Returns how long ago the term was last extended. The standbys' consent can extend it without changing the expiry
-     * in PostgreSQL, so only a leader that rides through PostgreSQL outages reports this. The time is unknown, and the
-     * result is empty, if the term has not been extended since a clock jump.
+     * Returns how long ago the term was last extended. The standbys' consent can extend the term without changing its
+     * expiry in PostgreSQL. Without ride-through of PostgreSQL outages, that expiry suffices and the result is empty.
+     * It is also empty if the term has not been extended since a clock jump, because the time is then unknown.
      */
     private Optional<Duration> sinceExtension(Leader role, long now) {
         // revokeTrust() sets termTrust to the time of the jump, and only an extension changes it again.

@@ -38,7 +38,7 @@ public final class Sessions implements TermWork, TransitionListener {
 
     /**
      * @param period the configured leadership validity period
-     * @param schema the schema of {@code incumbent_fence}, once it is known
+     * @param schema the database schema that contains the SQL function {@code incumbent_fence}, once it is known
      */
     public record Settings(String group, Duration period, Duration stopTimeout, Supplier<Optional<String>> schema) {}
 
@@ -110,7 +110,7 @@ public final class Sessions implements TermWork, TransitionListener {
         close(id, new SessionEvent.ClosedByClient(id));
     }
 
-    /** Closes a connection. Its session counts as working until its deadline. */
+    /** Closes a connection. The client may not have stopped, so its session counts as working until its deadline. */
     public void drop(long id) {
         close(id, new SessionEvent.Dropped(id));
     }
@@ -146,7 +146,7 @@ public final class Sessions implements TermWork, TransitionListener {
         return stopped.isDone() ? Optional.empty() : Optional.of(stopped);
     }
 
-    /** Makes each session confirm its start. Until it has, its work is only starting. */
+    /** Requires each session to confirm that its work has started. Until then, the work is reported as starting. */
     public void confirmStarts() {
         startConfirmation = Optional.of(new StartConfirmation());
     }
@@ -169,7 +169,8 @@ public final class Sessions implements TermWork, TransitionListener {
 
     /**
      * Wraps the executor of the election's commands, so that the term and the lease are not released while a session
-     * may be working. A handover drains the session first, but a leader that a store contradicts steps down without it.
+     * may be working. A handover drains the session first, but a leader that learns from a store that it has lost its
+     * term steps down without draining.
      *
      * <p>The election publishes that it is no longer the leader before it issues a release, so no session can start
      * work afterward. A delayed release cannot end a later term, because it covers only its own bid and earlier ones.

@@ -27,7 +27,7 @@ import java.util.function.ToLongFunction;
 @Singleton
 public class SyncMeters {
 
-    /** The calls that are measured, which include only one read. The lowercase name is the {@code operation} label. */
+    /** The measured calls. Of the reads, only READ_BACK counts. The lowercase name is the {@code operation} label. */
     public enum Operation {
         /** A bid for the lease in Redis, or a claim of a term in PostgreSQL. */
         CLAIM,

@@ -28,7 +28,6 @@ public enum KubernetesFailure implements FailureKind {
     /** Any other failure without a response. */
     OTHER;
 
-    /** Classifies the HTTP status code of a failed request. */
     public static KubernetesFailure ofStatus(int status) {
         return switch (status) {
             case 401 -> TOKEN_REFUSED;

@@ -3,8 +3,8 @@ package io.incumbent.platform.os;
 /**
  * A pipe that makes the kernel kill a process group when this process exits.
  *
- * <p>The group is made the owner ({@code F_SETOWN}) of a pipe that only this process has open. When either end of the
- * pipe is closed, the kernel notifies the owner with a signal, which is set to SIGKILL.
+ * <p>The process group is made the owner ({@code F_SETOWN}) of a pipe that only this process has open. When either end
+ * of the pipe is closed, the kernel notifies the owner with an OS signal, which is set to SIGKILL.
  */
 public final class KillPipe {
 

@@ -18,12 +18,10 @@ public record Deadline(long nanos) {
         return new Deadline(now + Durations.min(delay, MAX_DELAY).toNanos());
     }
 
-    /** Returns whether the deadline is set and has passed. */
     public static boolean isDue(Optional<Deadline> deadline, long now) {
         return deadline.isPresent() && deadline.get().hasPassed(now);
     }
 
-    /** Returns whether the deadline is set and has not passed yet. */
     public static boolean isPending(Optional<Deadline> deadline, long now) {
         return deadline.isPresent() && !deadline.get().hasPassed(now);
     }

@@ -27,7 +27,7 @@ final class DatabaseCalls {
             try {
                 pool.execute(call);
             } catch (OutOfMemoryError _) {
-                // The operating system has refused a new thread. The callers rely on the call to run.
+                // The operating system has refused a new thread. Callers assume that every call runs.
                 Thread.startVirtualThread(call);
             }
         };

@@ -45,7 +45,7 @@ public final class PostgresSslFactory extends WrappedFactory {
     static final String ERROR_PREFIX = "cannot load the TLS files";
     static final TlsSettingNames NAMES = new TlsSettingNames("sslrootcert", "sslcert", "sslkey");
 
-    /** Static, because the driver can pass only strings to an instance. Loading is too slow for every login. */
+    /** Loading is too slow for every login. The cache is static, because the driver passes a factory only strings. */
     private static final Map<TlsFiles, ReloadingTls> LOADED = new ConcurrentHashMap<>();
 
     public PostgresSslFactory(Properties properties) throws SQLException {

@@ -52,7 +52,7 @@ class MemoryLimitedClaims {
         memory.release(signals);
     }
 
-    /** A claim can be empty although more signals are due, such as when all have expired. It is then repeated. */
+    /** Repeats the claim while it returns nothing although more signals are due, as when a whole batch has expired. */
     ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
         if (!acquireClaimPermit()) {
             return new ClaimResult.Busy(CompletableFuture.completedStage(null)); // The caller may retry immediately.
@@ -87,7 +87,7 @@ class MemoryLimitedClaims {
      * the large body is claimed as soon as it fits.
      */
     private ClaimResult claimOnce(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
-        var nextRelease = memory.nextRelease(); // Obtained first, so that a release during the claim is not missed.
+        var nextRelease = memory.nextRelease(); // Obtained first, so memory freed during the claim is not missed.
         var head = claimBatch(owner, request, claimDuration, memory.reserveBatch(), SizeLimit.InOrder::new);
         if (head.blockingBodyBytes().isEmpty()) {
             return head.result();
@@ -114,11 +114,7 @@ class MemoryLimitedClaims {
                 : result;
     }
 
-    /**
-     * The result of one claim statement.
-     *
-     * @param blockingBodyBytes the size of the first due body, if nothing was claimed because that body did not fit
-     */
+    /** @param blockingBodyBytes the size of the first due body, if nothing was claimed because it did not fit */
     private record Batch(ClaimResult result, OptionalInt blockingBodyBytes) {}
 
     /** Runs one claim statement, and then frees the unused part of the reservation. */

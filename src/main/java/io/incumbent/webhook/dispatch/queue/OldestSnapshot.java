@@ -29,8 +29,8 @@ class OldestSnapshot {
             SqlStatement.load("webhook/maintenance.sql", "select_oldest_holder");
 
     /**
-     * The result of a check. The next check passes {@code nextXid} to the query. If an older transaction ID is still
-     * held back, the snapshot has stayed open in between, and the query reports {@code outlasted}.
+     * The result of a check. The next check passes {@code nextXid} to the query. If an older transaction ID is still in
+     * use by then, a snapshot has stayed open between the checks, and the query sets its {@code outlasted} column.
      *
      * @param nextXid PostgreSQL's next transaction ID when the oldest snapshot was first observed
      * @param since when the oldest snapshot was first observed

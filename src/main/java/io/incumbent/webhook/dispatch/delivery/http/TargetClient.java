@@ -133,7 +133,7 @@ public final class TargetClient {
                         : Future.succeededFuture(new NoResponse("no response: " + FailureText.of(closed)))));
     }
 
-    /** Reports an unsent resend as a missing response, because the target may have processed the original request. */
+    /** If the resend was not sent, reports a missing response, because the target may have processed the original. */
     private static SendResult afterResend(SendResult result) {
         return switch (result) {
             case NotConnected(var reason) ->
