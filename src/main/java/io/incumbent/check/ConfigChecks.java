@@ -72,7 +72,7 @@ public final class ConfigChecks {
         return Result.ofText(SETTINGS, Status.FAILED, error, DEFAULT_FIX);
     }
 
-    /** Returns the results of the checks that need a valid configuration. */
+    /** Reports the checks that need a valid configuration as skipped. */
     public static List<Result> skippedChecks() {
         return Stream.of(
                         "postgresql",

@@ -23,7 +23,8 @@ public interface WorkMonitor {
 
     /**
      * Records a failure. Call this before reporting that the work has stopped. A failure with the cause
-     * {@link WorkFailure.Cause#EXITED_EARLY} is ignored if the exit was not early, so the caller need not check.
+     * {@link WorkFailure.Cause#EXITED_EARLY} is ignored if the run was ready and had lasted
+     * {@link WorkFailure#EARLY_EXIT_TIME}, so the caller need not check how long it ran.
      *
      * @param restarts whether the work will restart in the same term, unless the leader hands over first
      */
@@ -38,13 +39,13 @@ public interface WorkMonitor {
     /** Returns the term of the latest run if that run is unhealthy. */
     Optional<Term> unhealthyTerm();
 
-    /** Returns whether the work, or an application that has only a health check, has failed but not ended. */
+    /** Returns whether the health check is failing or the latest run has failed, even if it has not ended yet. */
     boolean hasFailed();
 
     /** Returns whether the work keeps failing in the given term, judging only by what this process has seen. */
     boolean keepsFailing(Term term);
 
-    /** Returns whether the running program is unhealthy, and no standby has taken over. */
+    /** Returns whether the running program must be restarted, because it is unhealthy and no standby took over. */
     boolean needsRestart();
 
     /** Returns how many failures and early exits this process has recorded. */

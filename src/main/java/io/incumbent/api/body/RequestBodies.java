@@ -38,7 +38,7 @@ public class RequestBodies {
 
     private final BodyReader reader;
 
-    /** Parsing takes several times the size of a body, so bodies are parsed one at a time. */
+    /** Parsing needs several times as much memory as the body itself, so bodies are parsed one at a time. */
     private final Lock parsing = new ReentrantLock();
 
     RequestBodies(

@@ -25,8 +25,8 @@ class ConnectionLimits {
     private static final int MAX_MANAGEMENT_CONNECTIONS = 256;
 
     /**
-     * The first-request timeout on the management port. It can be short, because probes send their request immediately
-     * over a low-latency network.
+     * How long a connection may stay open without a request while the management port is full. It can be short, because
+     * probes send their request immediately over a low-latency network.
      */
     private static final Duration PROBE_REQUEST_TIMEOUT = Duration.ofMillis(50);
 

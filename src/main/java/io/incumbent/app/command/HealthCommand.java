@@ -13,7 +13,8 @@ import java.util.Optional;
 /**
  * Implements {@code incumbent status --quiet} through PostgreSQL, for {@code incumbent run} without {@code --http}. The
  * local instance is the one with the hostname and the instance name that this process derives from the same settings.
- * If there is no such instance, the command succeeds only if a local observer has responded to the earlier HTTP probe.
+ * The CLI probes the local HTTP port first. If PostgreSQL lists no local instance, the command succeeds only if an
+ * observer responded to that probe.
  */
 @Singleton
 @Unremovable

@@ -25,7 +25,7 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(200);
 
-    /** A cursor with this suffix means that all signals are queued. Its request only marks the replay as finished. */
+    /** Ends the cursor once a replay has queued all signals. Sending that cursor only marks the replay finished. */
     private static final String FINAL_CURSOR_SUFFIX = ".ffffffff-ffff-ffff-ffff-ffffffffffff";
 
     /** @param changedBefore the filter that limits a deletion to the signals that a dry run has counted */

@@ -48,7 +48,7 @@ public final class AllGroupsQuery {
         Function<String, Long> latestTerm =
                 name -> snapshots.apply(name).term().map(TermRow::term).orElse(0L);
         var groups = new EachGroup(names.stream().collect(Collectors.toMap(name -> name, latestTerm)));
-        // The history is paged newest first, so the page that follows NEXT_TERM begins in the snapshot's term.
+        // The history is paged newest first, so paging from NEXT_TERM (the snapshot's term + 1) skips newer terms.
         var history = runner.queryEach(
                 groups,
                 PostgresLeadershipQueries.historyStatement(Column.NAME, Filter.NONE, Column.NEXT_TERM, /* limit= */ 1),

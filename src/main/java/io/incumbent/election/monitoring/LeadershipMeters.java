@@ -61,7 +61,8 @@ final class LeadershipMeters {
             var store = usesRedis ? "redis" : "postgres";
             switch (response) {
                 case LeaseResponse.Granted _ when usesRedis -> recordGranted(store);
-                // Without Redis, the lease has the term's label "postgres", so its grants would hide a failing term.
+                // Without Redis, lease and term renewals share the label "postgres". Counting the lease's grants would
+                // hide failing renewals of the term.
                 case LeaseResponse.Granted _ -> {}
                 case LeaseResponse.Rejected _ -> renewals(store, "refused").increment();
                 case LeaseResponse.Failed _ -> renewals(store, "unanswered").increment();
@@ -75,7 +76,7 @@ final class LeadershipMeters {
                 case TermResponse.Failed _ -> renewals("postgres", "unanswered").increment();
                 // This is a late response to the original claim, so it does not count as a renewal.
                 case TermResponse.Reserved _, TermResponse.Cordoned _ -> {}
-                // The leader either repeats the renewal immediately or steps down.
+                // PostgreSQL was promoted. The leader either repeats the renewal immediately or steps down.
                 case TermResponse.Inherited _ -> {}
             }
         }

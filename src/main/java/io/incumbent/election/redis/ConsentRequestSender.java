@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the script that requests consent, and counts the Redis replicas that have the latest renewal of the lease.
  * Replication preserves the order of writes, so a replica that has the script's write also has that earlier renewal.
  *
- * <p>The replicas are counted in two ways, because Redis may deny either: with {@code WAIT}, and by the replication
- * offsets that the script reads from {@code INFO}. The higher count applies.
+ * <p>The replicas are counted in two ways, because Redis may deny either command: with {@code WAIT}, and by the
+ * replication offsets that the script reads from {@code INFO}. The higher count applies.
  *
  * <p>The leader resends the same consent request four times per second until all instances consent. If WAIT fails, the
  * remaining resends skip it, provided that a target offset is known. The next consent request tries WAIT again.
@@ -42,7 +42,7 @@ final class ConsentRequestSender {
     /** The request that relies on the offset alone, because WAIT has failed. */
     private volatile Optional<ConsentRequest> waitFailedFor = Optional.empty();
 
-    /** The primary's position in the replication stream when a script first saw this value in the lease. */
+    /** The primary's position in the replication stream when the script first read {@code leaseValue}. */
     private record TargetOffset(String leaseValue, ReplicationInfo position) {}
 
     record Reply(List<String> fields, Acknowledgment acknowledgment) {}

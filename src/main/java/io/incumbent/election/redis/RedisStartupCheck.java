@@ -47,7 +47,7 @@ public final class RedisStartupCheck {
 
     private void check(RedisClient client) {
         if (!identity.isRegistered() && !(currentRole.get() instanceof Role.Stopped)) {
-            // PTTL replaces PING, which the documented ACL does not allow. The callback schedules the next check.
+            // The documented ACL does not allow PING, so send PTTL instead. The callback schedules the next check.
             stores.submit(CallKind.LEASE_READ, () -> client.commands().pttlAndAwait(keys.lease()), _ -> start());
         }
     }

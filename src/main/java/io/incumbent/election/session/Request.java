@@ -17,7 +17,7 @@ sealed interface Request {
     /**
      * The client does no work, and will start none until it receives {@link Response.Run}.
      *
-     * @param strict whether the client announces every stop, so that any other close is a crash
+     * @param strict whether the client promises to announce every stop, so that an unannounced close is a crash
      */
     record Idle(boolean strict) implements Request {}
 

@@ -9,13 +9,13 @@ import java.util.Optional;
 /** A line that the instance sends. Durations are rounded down to milliseconds. */
 sealed interface Response {
 
-    /** {@code period} is the leadership validity period. In the line, optional features follow the group. */
+    /** Accepts the session and lists the supported features. {@code period} is the leadership validity period. */
     record Attached(Duration period, String group, Duration stopTimeout) implements Response {}
 
     /** The session may work under the term. */
     record Run(Term term, Duration validFor) implements Response {}
 
-    /** The session must stop its work, and must be done before the duration has passed. */
+    /** The session must stop its work, and must be done within {@code validFor}. */
     record Stop(Term term, Duration validFor) implements Response {}
 
     /** The session must not start work. */

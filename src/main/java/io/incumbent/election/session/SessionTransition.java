@@ -77,7 +77,7 @@ final class SessionTransition {
         stopLimit = limit;
     }
 
-    /** A failback waives the stop timeout only for the current run. Records when that run exceeds the timeout. */
+    /** Ends a failback's waiver of the stop timeout when the run ends, or records that the timeout has passed. */
     private void updateStopLimit() {
         if (!(grant instanceof Grant.Active active)) {
             stopLimit = StopLimit.ENFORCED;
@@ -222,8 +222,8 @@ final class SessionTransition {
         boolean beginsStop = stopping && !active.isStopping();
         var stopTimeoutAt = beginsStop ? startStopTimeout() : active.stopTimeoutAt();
         var deadline = nextDeadline(active);
-        // If the validity period now ends before the deadline, the response reports the earlier time. The grant keeps
-        // the later one, because the client may never read the response.
+        // The validity period may now end before a deadline that the client already has. The response then reports the
+        // earlier time, but the grant keeps the later one, because the client may never read the response.
         var validFor =
                 holds(term) ? deadline.earlier(held.orElseThrow().validUntil()).remaining(now) : Duration.ZERO;
         boolean sendsStop = stopTimeoutAt.isPresent();

@@ -66,7 +66,7 @@ public final class SettingNames {
                 : "";
     }
 
-    /** Returns the common Quarkus key from which the name differs by one typo. No other valid key is that similar. */
+    /** Returns the common Quarkus key that is one typo away from the name. Such a name is never a valid key. */
     public static Optional<String> misspelledQuarkusKey(String name) {
         return QUARKUS_KEYS.stream()
                 .filter(key -> Spelling.distance(toBaseVariable(name), toVariable(key)) == 1)

@@ -43,7 +43,7 @@ public final class KnownSecrets {
         put(origin, Stream.of(secret));
     }
 
-    /** Like {@link #add}, for the passwords in URLs: as written, and decoded with '+' as a space and as itself. */
+    /** Remembers each password in the URLs, both as written and decoded. A '+' may mean a space or a plus sign. */
     public static void addFromUrls(String origin, String urls) {
         put(
                 origin,

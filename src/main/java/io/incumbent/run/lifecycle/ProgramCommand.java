@@ -12,9 +12,9 @@ public sealed interface ProgramCommand {
     record CountFailures(Term term) implements ProgramCommand {}
 
     /**
-     * Checks the job's runs and, unless one is in the way, records a new one in the same fenced transaction.
+     * Records a new run of the job in a fenced transaction, unless another run is in the window or still running.
      *
-     * @param extension the time that does not count against the start deadline
+     * @param extension how long the start deadline was suspended while the election waited after a promotion
      */
     record RecordRun(Duration extension) implements ProgramCommand {}
 
@@ -36,7 +36,7 @@ public sealed interface ProgramCommand {
     /** Lets the program run until the given time on the supervisor's clock. */
     record ExtendDeadline(long until) implements ProgramCommand {}
 
-    /** Sends SIGTERM. If renewals are failing, the reason is that the validity period is about to end. */
+    /** Sends SIGTERM. {@code renewalsFailing} means that it is sent because the validity period is about to end. */
     record Terminate(boolean renewalsFailing) implements ProgramCommand {}
 
     /** Sends SIGKILL. */
@@ -59,7 +59,7 @@ public sealed interface ProgramCommand {
 
     record ReportRestart(int exitCode, Duration delay) implements ProgramCommand {}
 
-    /** Reports that the exit history could not be read in time and is treated as empty. */
+    /** Reports that {@link CountFailures} timed out, so the program starts as if it had no recent failures. */
     record ReportHistoryTimeout(Duration waited) implements ProgramCommand {}
 
     /** Records the program's exit code, steps down, and exits with that code. */

@@ -226,7 +226,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         var unblocked = to(new Idle(), new ProgramCommand.UnblockRelease());
         return switch (phase) {
             case Running running when !exited.deadlineExpired() -> onExitedOnItsOwn(running, exited.exitCode(), now);
-            // The supervisor enforces the stop timeout shortly before killAt, so an exit that late was a kill.
+            // The supervisor kills the program SUPERVISOR_ALLOWANCE before killAt, so an exit from then on is a kill.
             case Terminating(var term, var killAt)
             when killAt.remaining(now).compareTo(ProgramPolicy.SUPERVISOR_ALLOWANCE) <= 0 ->
                 unblocked.precededBy(new ProgramCommand.ReportOverrun(term));
@@ -234,7 +234,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         };
     }
 
-    /** The exit is a failure, is expected, or is neither: an exit code of 0 whose meaning the user has not set. */
+    /** Exit code 0 is reported as a possible early exit, unless the user has declared it expected or a failure. */
     private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {
         var next = restartOrExit(running, exitCode, now).precededBy(new ProgramCommand.UnblockRelease());
         if (isExpected(exitCode)) {
@@ -260,7 +260,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         }
         boolean resetsBackoff = running.stableAt().hasPassed(now) || isExpected(exitCode);
         var earlier = resetsBackoff ? RecentFailures.NONE : running.failures();
-        // Only a quick failure causes a delay. No restart may be immediate, so every exit counts as a quick failure.
+        // Every restart must be delayed, but the backoff counts only quick failures, so every exit is counted as one.
         var failures = earlier.plus(/* age= */ Duration.ZERO, /* quick= */ true);
         var delay = failures.restartDelay();
         var restart = new BackingOff(running.term(), failures, Deadline.after(delay, now));

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  * Tracks one signal from the time it is claimed until its outcome is recorded.
  *
  * <p>Sending and requeuing both update one atomic state, so a signal is never both sent and requeued. A requeue does
- * not count as an attempt, which would be wrong once a request may have been sent.
+ * not count as an attempt, so it is allowed only while no request can have been sent.
  *
  * <p>The atomic state also prevents a task from reporting two outcomes. A requeued signal is claimed again with the
  * same attempt number, so a second report would wrongly end the new claim.
@@ -76,7 +76,7 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
                 || sendState.compareAndSet(SendState.SENDING, SendState.ENDED);
     }
 
-    /** Records that the signal was already sent under an earlier claim, so this task must not be canceled. */
+    /** Records that this task continues an open request from an earlier claim, so it must not be canceled. */
     void markSent() {
         sendState.set(SendState.SENDING);
     }

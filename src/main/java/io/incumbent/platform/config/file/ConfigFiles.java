@@ -229,7 +229,7 @@ public final class ConfigFiles {
         for (var file : loaded.values()) {
             var syntax = file.dotEnv() ? DOT_ENV_EXPRESSION : EXPRESSION; // Only a .env file can omit the braces.
             for (var entry : file.entries()) {
-                // Other tools also read .env, so the expressions in their variables are skipped.
+                // A .env file may also hold other tools' variables, whose expressions are skipped.
                 if (!file.dotEnv() || SettingNames.hasKnownPrefix(entry.key())) {
                     entry.lines().forEach(line -> syntax.matcher(line).results().forEach(references::add));
                 }

@@ -163,7 +163,7 @@ public class ChannelListener {
         }
     }
 
-    /** A session receives no notifications during a transaction. If the rollback fails, the listener reconnects. */
+    /** Rolls back, because an open transaction holds up notifications. If that fails, the listener reconnects. */
     private static void endTransaction(Connection connection) throws SQLException {
         try {
             ConnectionPool.rollBack(connection);

@@ -13,7 +13,7 @@ import java.time.Duration;
  * above, a statement would not see what was committed while the previous statement waited for a lock.
  *
  * <p>{@code FOR KEY SHARE} locks nothing here, because the queries read no table. It makes a pooler such as Pgpool-II
- * treat them as writes. A plain {@code SELECT} could be sent to a standby, which would leave the transaction on the
+ * treat them as writes. A plain {@code SELECT} could be sent to a replica, which would leave the transaction on the
  * primary without timeouts.
  *
  * @param limit at least one millisecond, because PostgreSQL interprets zero as no limit
