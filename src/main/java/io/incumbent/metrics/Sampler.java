@@ -32,7 +32,7 @@ public final class Sampler {
 
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** Applies until the first sample, because an instance whose program fails may run for only a few seconds. */
+    /** The first sample is taken early, because an instance whose program fails may run for only a few seconds. */
     private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(1);
 
     /** After this time, a sample that has not completed is reported as hung. */

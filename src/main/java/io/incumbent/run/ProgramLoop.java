@@ -41,7 +41,7 @@ public final class ProgramLoop {
 
     private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** The time for {@link ProgramProcess#killAndWait}, which a caller allows on top of the maximum stop time. */
+    /** The time for {@link ProgramProcess#killAndWait}, which is added to the policy's maximum stop time. */
     private static final Duration STOP_ALLOWANCE = Duration.ofSeconds(20);
 
     private final ProgramOptions options;

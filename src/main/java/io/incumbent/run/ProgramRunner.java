@@ -80,7 +80,7 @@ final class ProgramRunner {
         return target.isPresent();
     }
 
-    /** Kills the supervisor after a failed start, because it may have received the command anyway. */
+    /** Kills the supervisor after a failed start, because it may have received the start command despite the error. */
     void cleanUpFailedStart() throws InterruptedException {
         if (prepared.isPresent()) {
             var _ = prepared.get().killAndWait();

@@ -6,7 +6,7 @@ import io.incumbent.platform.database.connection.PoolerCheck;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Checks a connection pooler. Avoids prepared statements, because the clients of a pooler might share them. */
+/** Checks a connection pooler. The checks use no prepared statements, which a pooler's clients might share. */
 final class PoolerChecks {
 
     /** A pooler may choose a server for each session at random, so one session is not enough. */
@@ -58,7 +58,7 @@ final class PoolerChecks {
         }
     }
 
-    /** Reports whether the pooler sends the fence or other reads to a standby. */
+    /** Reports whether the pooler sends calls of {@code incumbent_fence}, or other reads, to a PostgreSQL replica. */
     static Result routing(FreshConnections connections, boolean fenceExists) throws SQLException {
         var name = "postgresql.routing";
         boolean readsOnStandby = false;

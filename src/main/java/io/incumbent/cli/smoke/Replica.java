@@ -63,7 +63,7 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
         return status.path("work").path("state").asText(WorkState.RUNNING.key());
     }
 
-    /** Returns whether the leader's program is about to run, for example after it has recycled itself. */
+    /** Returns whether the leader's program is about to run, for example after it has exited in order to restart. */
     boolean isBetweenRuns() {
         return isLeader()
                 && (workState().equals(WorkState.STOPPED.key()) || workState().equals(WorkState.STARTING.key()));
@@ -86,7 +86,7 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
                 && (canTakeOver || pod.unreadyContainer().isEmpty());
     }
 
-    /** An unhealthy standby is not failing, because its application may still be starting. */
+    /** A failed health check counts only on the leader, because a standby's application may still be starting. */
     boolean isFailing() {
         return pod.containerError().isPresent()
                 || (isLeader() && healthProblem().isPresent());
@@ -100,7 +100,7 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
         return instance() + " " + pod.restarts() + " " + failureMarker;
     }
 
-    /** Reads {@code detail}, which shows one failed check. The {@code healthy} field changes only after several. */
+    /** Reads {@code detail}, which shows a single failed check; {@code healthy} changes only after several. */
     private Optional<String> healthProblem() {
         return Optional.of(status.at("/application/detail").asText("healthy"))
                 .filter(detail -> !detail.equals("healthy"))

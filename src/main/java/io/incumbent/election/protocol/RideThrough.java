@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * What a leader needs to continue during a PostgreSQL outage. See {@link RideThroughTransitions}.
  *
- * @param known the instances that must consent, or empty before the first poll of this term
+ * @param known the instances that must consent, or empty until the leader has polled the instances in this term
  * @param grantedTrust the end of the validity period that PostgreSQL itself has granted
  * @param lastNumber the number of the latest request for consent
  */
@@ -23,8 +23,8 @@ public record RideThrough(Optional<KnownInstances> known, Deadline grantedTrust,
      * The leader needs a new grant of the lease before it can ask for consent.
      *
      * @param firstNumber see {@link ConsentRequest#firstNumber}
-     * @param usedTrust consent extends the term only as far as the lease is valid, so the next request is sent only
-     *     once the lease is valid beyond this time
+     * @param usedTrust the time that the lease validity must exceed before the next request for consent is sent,
+     *     because consent extends the term only as far as the lease is valid
      * @param renewAt when to renew the lease for that request
      */
     public record AwaitingLease(long firstNumber, Deadline usedTrust, Deadline renewAt) implements Phase {}

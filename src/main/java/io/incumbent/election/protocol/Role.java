@@ -44,7 +44,7 @@ public sealed interface Role {
      *
      * @param bidAt when to bid next
      * @param notBefore the earliest time at which the instance may bid, even after a release notification. Until then,
-     *     it only queries the current leader.
+     *     it only queries which instance is the leader.
      * @param failedVerifications the number of consecutive candidacies that were granted a term but could not verify it
      */
     record Standby(Bid bid, Deadline bidAt, Deadline notBefore, Optional<KnownLeader> leader, int failedVerifications)
@@ -150,7 +150,7 @@ public sealed interface Role {
      *
      * @param stored whether Redis has stored the term
      * @param verified whether the read-back has returned the term
-     * @param witness identifies the Redis primary that granted the lease last; see {@link Continuity}
+     * @param witness identifies the Redis primary that most recently granted the lease; see {@link Continuity}
      */
     record Verifying(
             Bid bid,

@@ -79,7 +79,7 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
             case Event.LeaseReleased(var bid)
             when isInPhase(role, StepDownPhase.RELEASING_LEASE, bid) -> advance(role, now);
             case Event.StopRequested _ -> Step.to(role.thenStop());
-            // A late grant needs no release of its own while the phase that releases it is still to come.
+            // A lease or term that is granted now needs no extra release if a later phase releases it anyway.
             case Event.LeaseResponded(var bid, var _, var _)
             when isBeforePhase(role, StepDownPhase.RELEASING_LEASE, bid) -> Step.to(role);
             case Event.TermResponded(var bid, var _, var _)
@@ -123,7 +123,8 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
 
     private Step advance(SteppingDown role, long now) {
         return switch (role.phase()) {
-            // A release lets a successor take over even in maintenance mode, so an expired term is not released.
+            // In maintenance mode, another instance may take over a released term, but not an expired one. Releasing an
+            // expired term would therefore cause a failover, so that phase is skipped.
             case DRAINING -> {
                 boolean expired = role.reason() == EndReason.EXPIRED;
                 yield enter(role, expired ? StepDownPhase.RELEASING_LEASE : StepDownPhase.RELEASING_TERM, now);
@@ -149,7 +150,6 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
         return new Standby(role.bid(), nextRequest, notBefore, Optional.empty(), role.failedVerifications());
     }
 
-    /** Starts a phase: sets its deadline and sends its command. */
     private Step enter(SteppingDown previous, StepDownPhase phase, long now) {
         var timeout = phase == StepDownPhase.DRAINING
                 ? deadlines.timing().drainTimeout()

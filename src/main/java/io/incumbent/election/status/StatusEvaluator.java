@@ -179,7 +179,10 @@ public final class StatusEvaluator {
                 .formatted(pause.reason().map(" (reason: %s)"::formatted).orElse(""));
     }
 
-    /** Every invocation of a job leaves a stopped instance behind, so of those only the latest leader is listed. */
+    /**
+     * Every invocation of a job leaves a stopped instance behind. If the group runs a job, stopped instances are
+     * therefore omitted, except for the latest leader.
+     */
     private List<InstanceStatus> listedInstances() {
         if (!jobActivity.isIdle() && !jobActivity.isRunning()) {
             return instances;

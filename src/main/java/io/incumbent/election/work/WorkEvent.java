@@ -19,7 +19,7 @@ public sealed interface WorkEvent {
     /** A health check has finished. The {@code run} is the number of the run during which it began. */
     record Checked(long run, boolean passed) implements WorkEvent {}
 
-    /** The program has failed its readiness probe. It is not ready, but the health check counts as passed. */
+    /** The program is healthy, but has not passed its readiness probe. This counts as a passed health check. */
     record NotReady(long run) implements WorkEvent {}
 
     /** The work has a health check, which it has not passed yet. */
@@ -28,6 +28,6 @@ public sealed interface WorkEvent {
     /** The failure that was just reported makes the leader hand over. */
     record HandoverRequested() implements WorkEvent {}
 
-    /** No standby has taken over the term. */
+    /** The leader wanted to hand over because its work had failed, but no standby took over. */
     record HandoverRejected(FailedTerm term) implements WorkEvent {}
 }

@@ -21,7 +21,7 @@ public record InvocationTime(Instant earliest, Instant latest) {
         return Duration.between(earliest, latest);
     }
 
-    /** Returns whether the two invocations can have begun within the window of each other. */
+    /** Returns whether the two invocations can have started at most {@code window} apart. */
     boolean isWithin(Duration window, InvocationTime other) {
         return !other.latest.isBefore(earliest.minus(window)) && !other.earliest.isAfter(latest.plus(window));
     }

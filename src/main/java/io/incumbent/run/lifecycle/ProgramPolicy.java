@@ -25,7 +25,7 @@ public record ProgramPolicy(
     /** Together with the retry interval, this gives SIGKILL about 10 seconds to take effect. */
     static final int MAX_KILL_ATTEMPTS = 33;
 
-    /** The supervisor enforces the stop timeout. Incumbent steps in only if it has not done so within this time. */
+    /** The supervisor enforces the stop timeout. If the program runs this much longer, Incumbent kills it. */
     static final Duration SUPERVISOR_ALLOWANCE = Duration.ofSeconds(1);
 
     private static final Duration MIN_START_DEADLINE = Duration.ofSeconds(30);
@@ -51,7 +51,7 @@ public record ProgramPolicy(
         return stopTimeout.plus(SUPERVISOR_ALLOWANCE);
     }
 
-    /** Returns how long {@code --once} waits by default. The time always covers a failover after a crash. */
+    /** Returns how long {@code --once} waits by default for its job to start. This covers a failover after a crash. */
     Duration defaultStartDeadline() {
         return Durations.max(worstCaseFailover.plus(JOIN_ALLOWANCE), MIN_START_DEADLINE);
     }
@@ -73,7 +73,7 @@ public record ProgramPolicy(
         /** It is not a failure, but a loop of early exits degrades the status. */
         UNSPECIFIED,
         FAILURE,
-        /** The program recycles itself. */
+        /** The exit is normal: the program exits on purpose in order to be restarted. */
         EXPECTED
     }
 

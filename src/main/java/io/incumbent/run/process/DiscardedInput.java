@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Prints one line when standard input has data that the program does not receive. Separate threads wait for the data
- * and print the line, because the producer may be slow and standard error may be blocked.
+ * Prints a notice, once, if standard input has data that is not passed to the program. One thread waits for the data,
+ * which may arrive late, and another prints the notice, because standard error may be blocked.
  */
 public final class DiscardedInput {
 
@@ -36,7 +36,7 @@ public final class DiscardedInput {
         }
     }
 
-    /** Call this before the process may exit. It prints the line if data has arrived or a pipeline may send some. */
+    /** Prints the notice if data has arrived or a pipeline may still send some. Call this before Incumbent exits. */
     public void flush() throws InterruptedException {
         if (watcher.isAlive() && (input.hasProducer() || input.hasData())) {
             printOnce();

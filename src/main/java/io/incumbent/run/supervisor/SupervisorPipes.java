@@ -64,7 +64,7 @@ final class SupervisorPipes {
         }
     }
 
-    /** Returns the argument for {@link #connect}. */
+    /** Returns the address that the supervisor passes to {@link #connect}. */
     String address() {
         return ProcessHandle.current().pid() + ":" + control.readEnd() + ":" + result.writeEnd();
     }

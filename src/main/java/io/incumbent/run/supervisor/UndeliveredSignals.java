@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reports the OS signals that the supervisor is not permitted to send. Each signal is reported once per run of the
- * program, because SIGKILL is retried many times a second. This class is not thread-safe.
+ * Reports the OS signals that the supervisor is not permitted to send. Each OS signal is reported only once per run of
+ * the program, because SIGKILL is retried many times a second. This class is not thread-safe.
  */
 final class UndeliveredSignals {
 

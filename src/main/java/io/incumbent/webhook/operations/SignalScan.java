@@ -25,7 +25,7 @@ record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetrie
 
     private static final int MAX_SCANNED_ROWS = 20_000;
 
-    /** How many rows after a page {@link #withEarlierArrivals} searches. Signals beyond may replay out of order. */
+    /** How many rows past a page {@link #withEarlierArrivals} searches. A signal further on may replay out of order. */
     private static final int LOOKAHEAD_ROWS = 10_000;
 
     private static final String FILE = "webhook/queue_operations.sql";
@@ -56,8 +56,9 @@ record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetrie
     }
 
     /**
-     * Instances assign IDs before the insert, on their own clocks, so a signal on a later page may have arrived before
-     * one on this page. This adds such signals if they have an ordering key, so that a replay keeps their order.
+     * Extends a page so that a replay keeps the order of arrival. Instances assign IDs before the insert, on their own
+     * clocks, so a signal on a later page may have arrived before one on this page. Such a signal is added if it has an
+     * ordering key.
      */
     Page withEarlierArrivals(Connection connection, Page page) throws SQLException {
         var lastArrival = page.matches().stream().map(Match::arrival).max(Long::compare);

@@ -30,7 +30,7 @@ final class DotEnvFile {
     /** Matches text in which every dollar sign starts a variable reference, and that has no backslash. */
     private static final Pattern REFERENCES = Pattern.compile("(?:[^$\\\\]|\\$[{A-Za-z])*+");
 
-    /** The stricter form for secrets and free text, which also rules out quotes, comments and whitespace. */
+    /** Like {@link #REFERENCES}, for secrets and free text. Requires braces, and forbids quotes, # and whitespace. */
     private static final Pattern BRACED_REFERENCES = Pattern.compile("(?:[^$\\\\'\"#\\s]|\\$\\{\\w+(?:}|:[-?]))*+");
 
     private DotEnvFile() {}

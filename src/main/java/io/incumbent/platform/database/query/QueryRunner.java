@@ -22,9 +22,9 @@ import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * Runs read-only queries on the traffic pool, so that they never delay a lease renewal. Each query has a timeout that
- * interrupts the caller, which aborts a socket read on a virtual thread. After several consecutive failures, a circuit
- * breaker rejects queries for a short time.
+ * Runs read-only queries on the traffic pool, so that they never delay a lease renewal. When a query times out, the
+ * calling thread is interrupted. On a virtual thread, the interrupt also aborts a socket read. After several
+ * consecutive failures, a circuit breaker rejects queries for a short time.
  */
 @Singleton
 public class QueryRunner {

@@ -16,7 +16,7 @@ final class Grants {
     private static final SqlStatement SELECT_INSTANCE_ROLES =
             SqlStatement.load("platform/schema.sql", "select_instance_roles");
 
-    /** The locking clause makes a pooler route the statement to the primary. */
+    /** FOR KEY SHARE locks nothing here. It makes a connection pooler route the statement to the primary. */
     private static final SqlStatement SET_SCRIPT_PARAMETERS = SqlStatement.of("""
             SELECT set_config('incumbent.schema_name', :schema, true), set_config('incumbent.role_name', :role, true)
                FOR KEY SHARE
@@ -48,8 +48,8 @@ final class Grants {
     /**
      * Logs one warning if unrelated roles can read or write the tables.
      *
-     * @param isInstance whether this process is an instance. The current user is never reported. {@code incumbent
-     *     migrate} usually connects as another user, so it has to exempt the roles of the instances as well.
+     * @param isInstance whether this process is an instance, whose role is exempt because it is the current user. If
+     *     not, the instances' roles are exempted explicitly: {@code incumbent migrate} usually runs as another user.
      */
     static void warnAboutUnrelatedRoles(Connection connection, boolean isInstance) throws SQLException {
         findUnrelatedAccess(connection, isInstance).ifPresent(warning -> LOG.warn(warning.toLogMessage()));

@@ -36,7 +36,7 @@ public interface DeliveryHandler {
      * @param total the limit for fresh signals and retries together
      * @param retries the limit for retries
      * @param retryShare the limit for retries while fresh signals are waiting
-     * @param probing whether these deliveries probe a failing target, which changes how signals are selected
+     * @param probing whether these are circuit breaker probes, which alternate between the oldest and newest signals
      */
     record Capacity(int total, int retries, int retryShare, boolean probing) {
 

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public record DeliveryTimeouts(Map<String, Duration> bySource, Map<String, String> sourcesBySchedule) {
 
-    /** The timeout for scheduled jobs. It is long because a job that is still running must not be started again. */
+    /** The default timeout for scheduled signals. It is long, because a retry would start a running job again. */
     private static final Duration MAX_JOB_DURATION = Duration.ofDays(1);
 
     /** @throws ConfigurationException if the timeout of a source is out of range */

@@ -97,7 +97,7 @@ public final class StrictJsonReader {
     }
 
     /**
-     * Parses a body and determines its portability.
+     * Parses a body, and determines whether other JSON parsers would read it the same way (its portability).
      *
      * @throws JsonSyntaxException if the body is not exactly one valid JSON value
      */

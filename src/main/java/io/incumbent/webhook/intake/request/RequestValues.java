@@ -24,8 +24,8 @@ public record RequestValues(
     private static final int MAX_FIELD_LENGTH = 65_536;
 
     /**
-     * Returns all values at a location. A body field that selects the elements of an array has values only if every
-     * element has a string or number there.
+     * Returns all values at a location. The pointer of a body field may select every element of an array with a
+     * wildcard. The result is then empty unless the pointer finds a string or a number in every element.
      */
     public List<String> at(Location location) {
         return switch (location) {

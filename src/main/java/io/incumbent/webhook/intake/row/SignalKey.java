@@ -16,8 +16,8 @@ import java.util.UUID;
  * @param onBodyMismatch what happens if a signal with this key and a different body is already stored
  * @param window how long the key is valid if it was derived from the body. It is empty for other keys, which are valid
  *     for as long as the signal is retained.
- * @param resends when the provider resends a failed request. It is set only for a generated key, which differs for each
- *     resend, so that a resend can only be recognized by its timing.
+ * @param resends the schedule on which the provider resends a failed request. It is set only for a generated key. Such
+ *     a key differs for each resend, which leaves the timing as the only way to recognize one.
  */
 public record SignalKey(
         String text, OnBodyMismatch onBodyMismatch, Optional<Duration> window, Optional<Resends> resends) {
