@@ -25,8 +25,8 @@ import picocli.CommandLine.ParameterException;
 record CommandTarget(Invocation invocation) {
 
     /**
-     * Runs the command over HTTP. Without --url, it needs PostgreSQL in two cases: to verify a local instance that may
-     * use a different database than the settings name, or to take the place of a missing local instance.
+     * Runs the command over HTTP. Without --url, returns an action that needs PostgreSQL instead in two cases: the
+     * local instance may use a different database than the settings name, or there is no local instance.
      */
     Action choose() {
         var clients = ApiClient.all(invocation);
@@ -53,7 +53,7 @@ record CommandTarget(Invocation invocation) {
         };
     }
 
-    /** With --ca-file, the user expects HTTPS, and a fallback would hide a certificate error. */
+    /** Queue commands need an instance. With --ca-file, falling back to PostgreSQL would hide a certificate error. */
     private boolean canUseDatabase() {
         return invocation.command().group != Command.Group.QUEUE && !invocation.has(Options.CA_FILE);
     }

@@ -147,7 +147,10 @@ record ConsentMachine(Timing timing) {
                 .withPromise(Optional.of(state.promisedUntil().map(until::later).orElse(until)));
     }
 
-    /** A competitor must not consent. A leader whose term is below the request's cannot renew, so it is not one. */
+    /**
+     * Returns whether this instance competes with the requesting leader, and so must not consent. A leader with a lower
+     * term than the request does not compete, because it can no longer renew its term.
+     */
     private static boolean competesWith(Role role, ConsentRequest request) {
         return switch (role) {
             case Role.Candidate _ -> true;

@@ -50,7 +50,6 @@ public final class HistoryRetention {
 
         public static final DeletedRows NONE = new DeletedRows(0, 0);
 
-        /** Returns whether a batch was full, so that there may be more rows to delete. */
         public boolean mayHaveMore() {
             return terms == MAX_BATCH_SIZE || instances == MAX_BATCH_SIZE;
         }

@@ -108,7 +108,7 @@ public final class SplitBrainCheck implements PeriodicTask {
         }
     }
 
-    /** Ignores the start time, because it can differ if a claim was retried after a lost response. */
+    /** Compares only the bid and the term. The start time can differ if a claim was retried after a lost response. */
     private static boolean isSameTerm(Optional<LeaderRecord> first, Optional<LeaderRecord> second) {
         return first.isPresent()
                 && second.isPresent()

@@ -46,7 +46,7 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
         }
     }
 
-    /** Records how long the work has been ready since the earlier failures of the group. */
+    /** Marks the group's earlier failures with how long a later run has been ready, as evidence of recovery. */
     void saveProgress(Connection connection, Progress progress) throws SQLException {
         SAVE_PROGRESS
                 .with("group_name", identity.group())

@@ -6,11 +6,11 @@ import java.util.OptionalInt;
 
 /**
  * How many replicas of Redis have acknowledged the lease. A primary that is partitioned from its replicas keeps
- * granting the lease, while a promoted replica may grant it to an instance that the leader does not know. The lease
- * therefore excludes such an instance only if every replica has it.
+ * granting the lease, while a promoted replica may grant it to an instance that the leader does not know. Holding the
+ * lease therefore keeps other instances from acquiring it only if every replica has received the lease.
  *
  * @param expected the number of replicas, or empty if it is unknown
- * @param leaseRemaining how long the acknowledged lease still lasted when the request reached Redis
+ * @param leaseRemaining the remaining time to live of the acknowledged lease when the request reached Redis
  */
 public record Acknowledgment(OptionalInt expected, int received, Duration leaseRemaining) {
 

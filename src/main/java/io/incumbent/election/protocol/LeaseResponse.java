@@ -11,8 +11,8 @@ public sealed interface LeaseResponse {
      * The bid holds the lease for one TTL, starting at some point after the request was sent.
      *
      * @param highestTerm the highest term known to Redis, including the one in the request
-     * @param witness identifies this Redis primary and its data. Two grants have the same witness only if Redis knows
-     *     of every leader in between. It is empty if Redis cannot tell.
+     * @param witness identifies this Redis primary and its data. Two grants have the same witness only if Redis has
+     *     seen every leader in between; see {@link Continuity}. The witness is empty if Redis cannot guarantee that.
      */
     record Granted(Term highestTerm, Optional<String> witness) implements LeaseResponse {
 

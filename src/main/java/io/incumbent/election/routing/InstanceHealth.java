@@ -77,8 +77,8 @@ public class InstanceHealth {
     }
 
     /**
-     * Makes the readiness probe fail from now on. If the process exits although its pod is not being deleted, only a
-     * failing probe removes the pod from the Services that include standbys.
+     * Makes the readiness probe fail from now on. Call this when the process exits without its pod being deleted,
+     * because only a failing probe then removes the pod from the Services that include standbys.
      */
     public void leaveServices() {
         leavingServices = true;

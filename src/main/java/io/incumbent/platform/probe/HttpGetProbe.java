@@ -18,7 +18,7 @@ final class HttpGetProbe implements Probe {
 
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    /** The kubelet accepts these in a URL, but {@link URI} does not. */
+    /** Matches the characters that the kubelet accepts unescaped in a URL, but that {@link URI} rejects. */
     private static final Pattern UNESCAPED = Pattern.compile("[ \"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
 
     private final ProbeClient client;
@@ -66,7 +66,7 @@ final class HttpGetProbe implements Probe {
         if (location == null || !REDIRECTS.contains(response.statusCode())) {
             return Optional.empty();
         }
-        // URI.resolve would drop the last segment of the path before a lone query.
+        // If the location is only a query string, URI.resolve would drop the last segment of the path.
         var reference = location.startsWith("?") ? from.getRawPath() + location : location;
         var next = parseUrl(reference).map(from::resolve);
         return next.filter(url -> hostOf(url).equals(hostOf(from)));

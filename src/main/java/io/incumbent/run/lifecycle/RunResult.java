@@ -6,7 +6,7 @@ public sealed interface RunResult {
     /**
      * The job ended on its own.
      *
-     * @param leftoversKilled whether processes outlived its first process and had to be stopped
+     * @param leftoversKilled whether processes outlived the job's main process and had to be stopped
      */
     record Exited(int exitCode, boolean leftoversKilled) implements RunResult {}
 

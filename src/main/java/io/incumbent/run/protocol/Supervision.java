@@ -25,7 +25,7 @@ import java.util.List;
  * is killed if it passes. Each event is first applied to the {@link Program}, which tracks the program's processes.
  *
  * @param stopTimeout how long the program has to exit after SIGTERM
- * @param once whether the program is a job, which cannot daemonize
+ * @param once whether the program is a {@code --once} job, whose remaining processes never count as a daemon
  */
 public record Supervision(Duration stopTimeout, boolean once, KillMode killMode) {
 
@@ -62,7 +62,7 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
     /** A step can have two timeouts: {@link #LEFTOVER_GRACE} causes SIGTERM, and a zero stop timeout then SIGKILL. */
     private static final int MAX_TIMEOUTS_PER_STEP = 2;
 
-    /** Returns the nanoseconds until the next SIGKILL. Each delay doubles the total wait, up to a maximum delay. */
+    /** Returns the nanoseconds until SIGKILL is sent again: the time waited so far, within a minimum and a maximum. */
     public static long killRetryDelay(long waitedNanos) {
         return Math.clamp(waitedNanos, MIN_KILL_RETRY_DELAY.toNanos(), MAX_KILL_RETRY_DELAY.toNanos());
     }
@@ -103,8 +103,8 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
             case Message.Start _ -> Step.to(new AwaitingDeadline(now + NEW_DEADLINE_TIMEOUT.toNanos()));
             case Message.ExtendDeadline(var deadline)
             when state instanceof AwaitingDeadline && now < deadline -> spawn(deadline);
-            // A program that started later would miss this stop request or OS signal, so exit without starting it. If
-            // a start was already requested, only its expired deadline has prevented it, which the exit code reports.
+            // If the program were started after this stop request or OS signal, it would miss it, so exit instead. In
+            // AwaitingDeadline, only an expired deadline has prevented the start, so the exit code reports that.
             case Message.Signal _, Message.Terminate _, Message.Kill _, Event.PipeClosed _ ->
                 Step.to(new Exited(state instanceof Idle ? 0 : EXIT_DEADLINE_EXPIRED));
             case Message.ExtendDeadline _,

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/** A snapshot of the processes that have outlived a job's first process. */
+/** A snapshot of the processes that have outlived a job's main process. */
 final class Leftovers {
 
     /**
-     * Tools start these helpers on demand and leave them idle. They are recognized by name, because a detached process
-     * that is sleeping could also be unfinished work.
+     * Helper processes that tools start on demand and leave idle, and that are not worth a log message on their own.
+     * They are recognized by name, because a detached process that is sleeping could also be unfinished work.
      */
     private static final Set<String> IDLE_HELPERS =
             Set.of("gpg-agent", "dirmngr", "keyboxd", "scdaemon", "ssh-agent", "dbus-daemon", "dbus-launch");

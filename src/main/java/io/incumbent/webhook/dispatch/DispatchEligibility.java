@@ -23,7 +23,7 @@ record DispatchEligibility(Leadership leadership, Workers workers, BooleanSuppli
         return ready.getAsBoolean() && (term.isEmpty() || leadership.term().equals(term));
     }
 
-    /** Returns whether other instances may deliver the signals that this instance stores and must be notified. */
+    /** Returns whether other instances may deliver the signals stored here, in which case they need a notification. */
     boolean otherInstancesMayDeliver() {
         return workers == Workers.ALL || leadership.term().isEmpty();
     }

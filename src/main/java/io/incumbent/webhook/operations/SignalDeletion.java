@@ -27,7 +27,7 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
     /** The locking clause makes Pgpool-II send the query to the primary. */
     private static final String SELECT_CLOCK = "SELECT clock_timestamp() AS at FOR KEY SHARE";
 
-    /** The statement erases a {@code PROCESSING} signal only if its claim has expired. */
+    /** The statuses that allow deletion. A {@code PROCESSING} signal is erased only if its claim has expired. */
     private static final List<String> DELETABLE = List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD");
 
     private record Erased(String source, Optional<String> orderingKey) {}
@@ -93,7 +93,7 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
         return id;
     }
 
-    /** Counts one page for a dry run. The result has a time bound, with which a deletion ignores later changes. */
+    /** Counts one page for a dry run. A deletion given the returned time skips signals whose status changed later. */
     QueueOperations.Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
         return connections.withConnection(connection -> {
             var now = Sql.queryOne(connection, SELECT_CLOCK, row -> Sql.instant(row, "at"));

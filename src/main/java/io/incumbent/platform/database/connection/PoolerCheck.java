@@ -22,7 +22,7 @@ import org.postgresql.PGConnection;
  */
 public final class PoolerCheck {
 
-    /** Connections start with named statements disabled. This URL parameter keeps the configured threshold. */
+    /** Finds the configured {@code prepareThreshold} in the URL. Connections start with named statements disabled. */
     private static final Pattern DIRECT_THRESHOLD_VALUE =
             Pattern.compile("&" + LoginDriver.DIRECT_THRESHOLD + "=(-?\\d+)");
 

@@ -90,7 +90,7 @@ public final class DatabaseErrorMessage implements FailureMessage {
                         .isPresent();
     }
 
-    /** Returns the URL of a failed login. Other errors do not show their URL, so all URLs in service are returned. */
+    /** Returns the URL of a failed login. Other errors name no URL, so all URLs used after setup are returned. */
     private List<DataSourceUrl> suspectedUrls(Throwable error) {
         var failedUrl = LoginDriver.failedUrl(error).orElse(null);
         return Stream.concat(urlsInService.stream(), Stream.of(setupUrl))
@@ -135,7 +135,7 @@ public final class DatabaseErrorMessage implements FailureMessage {
                         .collect(joining(",")));
     }
 
-    /** The URL may be invalid, because the override for a single data source is not validated at startup. */
+    /** Returns a placeholder for an invalid URL, because per-data-source URLs are not validated at startup. */
     private static String jdbcUrl(DataSourceUrl url) {
         try {
             var jdbcUrl = PostgresUri.toJdbcUrl(url.value());

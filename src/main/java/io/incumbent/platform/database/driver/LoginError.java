@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A login failure that only its message identifies. The driver reports almost all of its own errors as connection
- * failures, and PgBouncer reports all of its errors as protocol violations.
+ * A login failure that is recognized by its message, because its SQLSTATE is too general. The driver reports almost all
+ * its own errors as connection failures, and PgBouncer reports all its errors as protocol violations.
  */
 record LoginError(Pattern message, PostgresFailure kind, String advice) {
 

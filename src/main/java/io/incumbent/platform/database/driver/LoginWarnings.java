@@ -66,7 +66,7 @@ class LoginWarnings {
         find(main, dataSources, System.getenv()).forEach(LOG::warn);
     }
 
-    /** Returns each warning once, although all data sources normally have the same settings. */
+    /** Returns the warnings without duplicates, which arise because data sources normally share their settings. */
     static List<LogMessage> find(Source main, List<Source> dataSources, Map<String, String> environment) {
         var warnings = new LinkedHashSet<LogMessage>();
         try {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * A circuit breaker that opens after a threshold of consecutive failed deliveries. After a delay, it allows that same
- * number of probe deliveries. If all probes fail, it reopens with twice the delay. Not thread-safe.
+ * A circuit breaker that opens after a threshold of consecutive failed deliveries. After a delay, it allows as many
+ * probe deliveries as the threshold. If all probes fail, it reopens with twice the delay. Not thread-safe.
  *
  * <p>MicroProfile Fault Tolerance is not used because its circuit breaker wraps individual calls, whereas the
  * dispatcher must know how many signals to claim before it makes any call.

@@ -33,9 +33,9 @@ final class OutageBuffer<T> {
      * A signal in the outage buffer.
      *
      * @param key the idempotency key
-     * @param digest the digest of the body. Entries with the same source, key and digest are copies of one signal. It
-     *     is empty if the key is derived from the body. Such entries never count as copies here, because whether they
-     *     are duplicates also depends on how far apart they arrived.
+     * @param digest the digest of the body. Entries with the same source, key and digest are copies of one signal.
+     *     The digest is empty if the key is derived from the body. Entries without a digest never count as copies,
+     *     because whether they are duplicates also depends on how far apart they arrived.
      * @param bytes an upper estimate of the heap that the entry uses
      * @param age measures the time since the webhook arrived
      * @param request the data that is needed to store the signal and respond to its sender
@@ -66,7 +66,7 @@ final class OutageBuffer<T> {
         this.ticker = ticker;
     }
 
-    /** Appends an entry, or returns false if the buffer is full or closed. Any size fits while nothing is retained. */
+    /** Appends an entry. Returns false if the buffer is closed or full; it is never full with nothing retained. */
     synchronized boolean offer(Entry<T> entry) {
         boolean full = !retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes;
         // A copy of a retained entry needs no capacity, because it is never retained itself.

@@ -54,7 +54,7 @@ public record JsonPointer(String text, List<String> tokens) {
     }
 
     /**
-     * Returns all values that this pointer refers to if the token {@code *} selects every element of an array. The
+     * Returns all values that this pointer refers to, where the token {@code *} selects every element of an array. The
      * result is empty if any element lacks the value, or if there are more than {@link #MAX_ELEMENTS}.
      */
     public List<JsonValue> findInEveryElement(JsonValue root) {

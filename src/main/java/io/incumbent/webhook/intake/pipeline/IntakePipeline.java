@@ -56,8 +56,8 @@ public class IntakePipeline implements Intake {
     private static final int BODY_HEAP_DIVISOR = 8;
 
     /**
-     * The most requests that may wait for a public-key verification, which takes about a millisecond. Anyone can send
-     * such requests, so they also never get more than a quarter of the admission limit.
+     * The maximum number of requests that may wait for a public-key verification, which takes about a millisecond.
+     * Anyone can send such requests, so they are also limited to a quarter of the admission limit.
      */
     private static final int MAX_PENDING_VERIFICATIONS = 512;
 
@@ -181,7 +181,10 @@ public class IntakePipeline implements Intake {
         });
     }
 
-    /** Skips a request that timed out in a queue. If standbys may store it, its sender may not retry, so it is kept. */
+    /**
+     * Skips a request that timed out in a queue, because its sender will retry. A source whose signals a standby may
+     * store is the exception: its sender might never retry, so the request is still processed.
+     */
     private void processUnlessTimedOut(IntakeRequest request, ResolvedSource source, Ticket ticket) {
         if (ticket.isDone() && !source.standbyMayStore()) {
             ticket.complete(new IntakeResult.Unavailable()); // The response has been sent; this frees the ticket.
@@ -207,7 +210,8 @@ public class IntakePipeline implements Intake {
     }
 
     private void queueSignal(NewSignal signal, IntakeRequest request, ResolvedSource source, Ticket ticket) {
-        // Some resends are recognized only by when earlier requests arrived, and whether they got a success response.
+        // If a provider resends a request without a stable key, the resend can be recognized only by its timing and by
+        // whether the earlier request got a success response. Both are therefore recorded.
         boolean mayBeResend = signal.key().resends().isPresent();
         if (mayBeResend) {
             var key = RequestTable.RequestKey.of(signal);

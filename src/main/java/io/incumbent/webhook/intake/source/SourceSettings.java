@@ -67,7 +67,6 @@ final class SourceSettings {
         values.ifPresent(present -> configured.put(name, present));
     }
 
-    /** Returns the full configuration key of a setting. */
     String key(String name) {
         return prefix + name;
     }
