@@ -12,7 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 
-/** The proxy's part in the life of an instance. It does nothing unless {@code incumbent.proxy.port} is set. */
+/** Starts, drains and stops the proxy. It does nothing unless {@code incumbent.proxy.port} is set. */
 @Singleton
 public final class ProxyService implements TermWork {
 
@@ -48,7 +48,7 @@ public final class ProxyService implements TermWork {
         return settings.isPresent();
     }
 
-    /** Starts listening. Call this before the instance joins the election, because the port may be in use. */
+    /** Starts listening. Call this before joining the election, so that a port conflict stops the instance first. */
     public void start(ProxyTarget target) {
         if (settings.isEmpty()) {
             return;

@@ -76,7 +76,7 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
         }
     }
 
-    /** Fails if a target whose port equals the setting {@code key} is on this machine. */
+    /** Fails if the target is on this machine. The caller has found that its port equals the setting {@code key}. */
     private static void requireOtherMachine(ServerAddress target, String key) {
         if (isLocal(target.host())) {
             throw new ConfigurationException("incumbent.proxy.target points to Incumbent itself, because " + key
@@ -125,8 +125,8 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
     }
 
     /**
-     * The hostname of a container often resolves only inside it, so its IP address is preferred. Many servers instead
-     * resolve their own name to a loopback address, and then only the name is useful to others.
+     * Returns this host's IP address, because a container's hostname often resolves only inside the container. Falls
+     * back to the hostname if other hosts could not use the address: many servers resolve their own name to loopback.
      */
     private static String ownAddress(String hostname) {
         return resolve(hostname)

@@ -56,7 +56,7 @@ record ApplicationExit(
         int exitCode = report.exitCode();
         switch (ending) {
             // Only a completed run may use stepDownAndExit. It ends the term with the reason "exited", which earlier
-            // releases take to mean that the job has run.
+            // versions take to mean that the job has run.
             case JobEnding.Ran(var term, var result)
             when result instanceof RunResult.Exited || result instanceof RunResult.TimedOut ->
                 // A job's leader rarely lives long enough for the periodic cleanup, so it deletes old runs now.

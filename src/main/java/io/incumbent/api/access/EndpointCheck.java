@@ -30,10 +30,10 @@ import java.util.stream.Collectors;
 @Singleton
 class EndpointCheck {
 
-    /** Runs before the routes that serve the endpoints. */
+    /** This route order puts {@link #match} before the routes that serve the endpoints. */
     private static final int MATCH_ORDER = Integer.MIN_VALUE + 2;
 
-    /** Runs just after the Quarkus authorization filter, whose route order is its negated priority. */
+    /** This route order comes just after the Quarkus authorization filter, whose order is its negated priority. */
     private static final int AFTER_AUTHORIZATION_ORDER = -SecurityHandlerPriorities.AUTHORIZATION + 1;
 
     private static final String ENDPOINT_KEY = Endpoint.class.getName();

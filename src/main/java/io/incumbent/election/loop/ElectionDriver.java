@@ -89,7 +89,7 @@ public final class ElectionDriver {
     }
 
     public void handle(Event event) {
-        // A response that was queued before a suspension may report a lease or term that has since expired.
+        // After a clock jump, as when the machine was suspended, a queued response may report an expired lease or term.
         if (clockJumps.hasJumped()) {
             step(new Event.ClockJumped(), ticker.nanos());
         }

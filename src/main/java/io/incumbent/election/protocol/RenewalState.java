@@ -5,8 +5,8 @@ import io.incumbent.platform.time.Deadline;
 /**
  * What a leader knows about its latest renewal of the <i>record</i> (the lease or the term) in one store.
  *
- * <p>A leader must <i>yield</i> (let a standby take over) once its validity period has ended, or after a veto. It then
- * sends a failing store reads instead of renewals, to learn when the store responds again.
+ * <p>A leader must <i>yield</i> (let a standby take over) once its validity period has ended, or after a veto. If a
+ * store is failing then, the leader reads the record instead of renewing it, to learn when the store responds again.
  */
 public sealed interface RenewalState {
 
@@ -20,8 +20,8 @@ public sealed interface RenewalState {
     record Pending() implements RenewalState {}
 
     /**
-     * The store serves reads, but renewals keep failing. They may take effect nevertheless, so the leader lets the
-     * record expire, and gives the standbys time to take it, before it tries again.
+     * The store serves reads, but renewals keep failing. A failed renewal may still have extended the record, so the
+     * leader lets the record expire, and gives the standbys time to take it, before renewing again.
      *
      * @param expiry when the record expires if the latest renewal took effect
      * @param retryAt the earliest time for the next renewal, which is postponed while the record is held

@@ -41,7 +41,7 @@ public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) 
      */
     public record UnavailableCommands(List<String> denied, List<String> unknown) {}
 
-    /** Returns the Redis type of the lease key. In a cluster, this also selects the node for later commands. */
+    /** Returns the Redis type of the lease key. In a cluster, this also redirects the client to the key's node. */
     public String keyType() {
         return await(redis.type(keys.lease())).toString();
     }
@@ -68,7 +68,7 @@ public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) 
                 : Optional.of(new UnavailableCommands(/* denied= */ lists.get(0), /* unknown= */ lists.get(1)));
     }
 
-    /** Fails if the server rejects writes. Nothing is written, because XX requires the key to exist. */
+    /** Fails if the server rejects writes. Nothing is written, because SET XX skips a key that does not exist. */
     public void requireWritable() {
         var _ = await(redis.set(List.of(keys.lease() + ":absent", "", "XX")));
     }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 record JobDeadline(JobRecord job, List<JobRun> runs) {
 
-    /** Even a punctual job starts a little late, so it is allowed a tenth of the time between two runs. */
+    /** Even a punctual job starts a little late, so its grace period is a tenth of the time between two runs. */
     private static final int GRACE_DIVISOR = 10;
 
     private static final Duration MIN_CRON_GRACE = Duration.ofMinutes(1);

@@ -43,7 +43,6 @@ public final class ConfigRules {
         }
     }
 
-    /** Requires that one setting does not exceed another. */
     public static <T extends Comparable<T>> void requireNotAbove(String lowKey, T low, String highKey, T high) {
         if (low.compareTo(high) > 0) {
             throw new ConfigurationException(

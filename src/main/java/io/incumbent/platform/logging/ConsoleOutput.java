@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /**
  * Replaces {@code System.out} and {@code System.err} with streams that cannot block the process. This also covers the
- * writes that do not pass through {@link LogQueue}: notices, startup errors, the log of the startup, and the flush in
- * the shutdown hook of Quarkus.
+ * writes that do not pass through {@link LogQueue}: a job's messages on standard error, startup errors, the startup
+ * log, and the flush in the Quarkus shutdown hook.
  *
  * <p>Blocked output delays a process by less than two seconds in total: {@link #LOG_WAIT_LIMIT}, plus either
  * {@link #OTHER_WAIT_LIMIT} or, under {@code incumbent run}, the supervisor's wait of the same length.
@@ -16,7 +16,6 @@ public final class ConsoleOutput {
     private static final Duration LOG_WAIT_LIMIT = Duration.ofMillis(1200);
     private static final Duration OTHER_WAIT_LIMIT = Duration.ofMillis(400);
 
-    /** The stream to which the log is written. */
     public enum LogStream {
         STDOUT,
         STDERR
@@ -48,8 +47,8 @@ public final class ConsoleOutput {
     }
 
     /**
-     * Waits for the queued output. The process may exit at any moment from now on, so each later caller also waits
-     * until its line has been written.
+     * Waits until the queued output has been written. The process may exit at any moment from now on, so every later
+     * write also blocks until its line has been written.
      */
     public static void beginExit() {
         logQueue.ifPresent(OutputQueue::makeSynchronous);

@@ -32,7 +32,7 @@ public record JobLifecycle(
 
     static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
-    /** How long to keep trying to store the result, apart from a ride-through. The outcome then remains unknown. */
+    /** How long to try to store a result before it is left unknown. {@link #whileRecording} can extend the time. */
     static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
 
     /** An invocation normally reads the recorded runs within this time, so a longer wait suggests an outage. */
@@ -114,8 +114,8 @@ public record JobLifecycle(
     }
 
     /**
-     * Returns whether this invocation may have been delayed by a PostgreSQL outage. An earlier run that ended during
-     * the outage still appears to be running, so it gets time to record its result before this invocation is skipped.
+     * Returns whether a PostgreSQL outage may have delayed this invocation. An earlier run that ended during the outage
+     * still appears to be running, so it gets time to record its result before this invocation is skipped.
      */
     private boolean mayFollowOutage(Waiting waiting, long now) {
         var allowedWait = maxWait().plus(waiting.deadline().extension());
@@ -195,7 +195,10 @@ public record JobLifecycle(
         };
     }
 
-    /** Passes on only the step's overrun report, because UnblockRelease must wait until the result is stored. */
+    /**
+     * Starts recording the result. Of the step's commands, only {@code ReportOverrun} is kept, because
+     * {@code UnblockRelease} would let the term be released before the result is stored.
+     */
     private Step recordResult(InRun run, RunResult result, Step step, Goal goal, long now) {
         var commands = Stream.concat(
                 step.commands().stream().filter(ProgramCommand.ReportOverrun.class::isInstance),
@@ -248,7 +251,7 @@ public record JobLifecycle(
     private static Step stay(
             InRun run, Goal goal, Step step, Optional<Deadline> timeoutAt, Optional<RunResult> stopReason) {
         var next = new InRun(run.term(), step.state().phase(), timeoutAt, stopReason);
-        // A reported failure can cause a handover, but the next leader must not start the job again.
+        // Drop failure reports. They can cause a handover, and the next leader must not start the job again.
         var commands = step.commands().stream().filter(command -> !(command instanceof ProgramCommand.ReportFailure));
         return new Step(new ProgramState(next, goal), commands.toList());
     }

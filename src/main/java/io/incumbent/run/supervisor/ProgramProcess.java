@@ -169,7 +169,7 @@ public final class ProgramProcess {
      * <p>If processes remain after {@link Supervision#KILL_TIMEOUT}, Incumbent logs their IDs and exits with code 70.
      * This method then never returns, so that the caller cannot release leadership as if the program had stopped.
      *
-     * @return the program's exit code, or 128 + n if it was killed by signal n
+     * @return the program's exit code, or 128 + n if it was killed by OS signal n
      */
     public int killAndWait() throws InterruptedException {
         return killAndWait(Loops::halt);
@@ -212,7 +212,7 @@ public final class ProgramProcess {
         return !orphans.isEmpty() || hasHiddenChildren();
     }
 
-    /** Returns whether children exist although none is listed. {@code hidepid} hides the processes of other users. */
+    /** Returns whether this process has only hidden children. {@code hidepid} hides the processes of other users. */
     private static boolean hasHiddenChildren() {
         return Processes.hasChildren()
                 && ProcessHandle.current().children().findAny().isEmpty();

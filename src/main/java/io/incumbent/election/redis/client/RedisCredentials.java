@@ -57,7 +57,10 @@ record RedisCredentials(String username, String password) {
                 .setEndpoints(endpoints);
     }
 
-    /** Existing configurations rely on {@code user@host} being ignored, but the client would log in as that user. */
+    /**
+     * Turns {@code user@host} into {@code host}. Existing configurations rely on a username without a password being
+     * ignored, but the Vert.x client would log in as that user.
+     */
     private static String withoutBareUsername(String address) {
         return address.replaceFirst("^(\\w+://)[^:/?#@]+@", "$1");
     }

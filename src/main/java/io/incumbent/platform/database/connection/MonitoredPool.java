@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps the election's connection pool, keeps it small, and tracks how long it has been exhausted.
  *
- * <p>The election's calls are short but often start at the same moment. So that they share one connection, a call waits
- * briefly for the others to finish, which is usually faster than opening a connection. After that wait, the call uses
- * another connection, so a hung call delays the others only by the wait and a login. A call waits even if a spare
- * connection is already open, because that connection would otherwise stay in use and never be closed as idle.
+ * <p>The election's calls are short but often start at the same moment. To reuse one connection, a call waits briefly
+ * for the others to finish, which is usually faster than opening a connection. If the wait times out, the call uses
+ * another connection, so a hung call delays the others only by the wait and the time to connect. A call waits even if a
+ * spare connection is already open, because that connection would otherwise stay in use and never be closed as idle.
  */
 public final class MonitoredPool {
 

@@ -30,12 +30,12 @@ public class PoolSession implements AgroalPoolInterceptor {
     /** Added to the statement timeout, so that the server cancels a statement before the client times out. */
     private static final Duration NETWORK_TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
-    /** The server drops a connection whose host has been silent for at least this long. */
+    /** The server waits at least this long before it drops a connection whose client host has stopped responding. */
     private static final Duration MIN_HOST_SILENCE = Duration.ofSeconds(5);
 
     /**
-     * Sets nothing and returns no row unless the connection is direct. The keepalives let the server itself end the
-     * transactions of a lost host, even if no other instance can. Only Linux has {@code tcp_user_timeout}.
+     * Sets nothing and returns no row unless the connection is direct. With the keepalives, the server itself ends the
+     * transactions of an unreachable client, even if no other instance can. Only Linux has {@code tcp_user_timeout}.
      */
     private static final SqlStatement APPLY_SETTINGS = SqlStatement.of("""
             SELECT set_config('statement_timeout', :statement_timeout_ms::text, false),
@@ -50,8 +50,8 @@ public class PoolSession implements AgroalPoolInterceptor {
             """);
 
     /**
-     * Checks whether any commit on the server is overdue for a synchronous standby. This test is cheap, but it also
-     * finds the commits of other applications. If it finds one, {@link ReplicationWaits} makes an exact test.
+     * Checks whether any commit on the server has waited for a synchronous replica past the statement timeout. This is
+     * cheap, but also finds other applications' commits, so {@link ReplicationWaits} then makes an exact test.
      */
     private static final SqlStatement INSPECT = SqlStatement.of("""
             SELECT pg_backend_pid() = :backend_pid AS direct,

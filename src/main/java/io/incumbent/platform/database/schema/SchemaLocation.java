@@ -28,7 +28,7 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     private static final SqlStatement SELECT_INSTALLATIONS =
             SqlStatement.load("platform/schema.sql", "select_installations");
 
-    /** The schema is an identifier, which cannot be a parameter. */
+    /** The caller substitutes {@code {schema}}, because an identifier cannot be bound as a parameter. */
     private static final String HAS_GROUP = """
             SELECT EXISTS (SELECT FROM {schema}.leadership WHERE group_name = ?)
                 OR EXISTS (SELECT FROM {schema}.signals WHERE group_name = ?)
@@ -52,7 +52,7 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
         return Sql.queryOne(connection, query, row -> row.getBoolean(1), values);
     }
 
-    /** Fails if migrating would add a second installation. The caller holds the schema lock, which spans schemas. */
+    /** Fails if migrating would add a second installation. Migrations call this under the database-wide schema lock. */
     void requireNoOtherInstallation(SchemaConfig config) throws SetupException {
         if (!config.allowMultiple() && !installed && !others.isEmpty()) {
             throw new SetupException(Diagnosis.of(

@@ -27,7 +27,7 @@ final class ThrottleHold {
     /**
      * Records a throttling response. During a hold, every such response replaces the remaining duration.
      *
-     * @param canHold false if a recent success rules out a new hold. The response is counted either way.
+     * @param canHold false if a delivery has just succeeded, so no hold may start. The response is still counted.
      * @return whether a new hold has started
      */
     boolean recordThrottled(Duration retryAfter, boolean canHold, long now) {

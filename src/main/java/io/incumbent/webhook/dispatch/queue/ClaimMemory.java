@@ -178,7 +178,7 @@ class ClaimMemory {
             return true;
         }
 
-        /** Returns the budgets that {@link #tryReserve} has rejected, which can now try again. */
+        /** Frees the bytes, and returns the budgets that {@link #tryReserve} has rejected, which can now try again. */
         synchronized List<ClaimMemory> release(int bytes) {
             usedBytes -= bytes;
             var rejected = List.copyOf(waiting);

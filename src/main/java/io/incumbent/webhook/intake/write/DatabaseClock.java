@@ -43,7 +43,7 @@ class DatabaseClock {
         this.ticker = ticker;
     }
 
-    /** Repeats the query a few times while the origin changes, because a delayed response sets it too early. */
+    /** Reads the clock. A delayed response can set the origin too early, so a query that moves it is repeated. */
     Reading read(Connection connection) throws SQLException {
         for (int queries = 1; ; queries++) {
             var previous = origin.get();
