@@ -13,7 +13,7 @@ final class Headers {
 
     static final AsciiString TERM = AsciiString.cached("Incumbent-Term");
 
-    /** Names the instance that passed a request to its application. If the request returns there, it is in a loop. */
+    /** Names the instance that passed a request to its application, which lets it detect a request that loops back. */
     static final AsciiString PROXY = AsciiString.cached("Incumbent-Proxy");
 
     /**
@@ -33,7 +33,7 @@ final class Headers {
             .map(AsciiString::cached)
             .toList();
 
-    /** Kept even if {@code Connection} lists them. Without them, a message would end elsewhere or be invalid. */
+    /** Kept even if {@code Connection} lists them, because the framing or validity of a message depends on them. */
     private static final Set<String> ESSENTIAL = Set.of("content-length", "transfer-encoding", "host");
 
     private Headers() {}

@@ -34,9 +34,9 @@ import org.jose4j.lang.JoseException;
  * <p>A background thread loads the signing keys at startup, when they expire, and when a token matches none of them.
  * The last case is necessary because some providers sign with a new key as soon as they publish it.
  *
- * <p>This class uses jose4j directly because the key resolver of SmallRye JWT does not support these cases. It reads a
- * key file only once, does not try several keys that have no ID, and does not reload a key that was replaced under the
- * same ID. It also fetches keys on the calling thread, and limits forced reloads in whole minutes.
+ * <p>This class uses jose4j directly because the key resolver of SmallRye JWT reads a key file only once, does not
+ * try several keys that have no ID, and does not reload a key that was replaced under the same ID. That resolver
+ * also fetches keys on the calling thread, and limits forced reloads in whole minutes.
  */
 final class JwtVerifier {
 
@@ -173,7 +173,6 @@ final class JwtVerifier {
         }
     }
 
-    /** Explains why the keys could not be loaded. */
     static LogMessage describeFailure(String location, Exception error) {
         var advice = TlsSettingNames.caOnly(CA_SETTING)
                 .advice(error)

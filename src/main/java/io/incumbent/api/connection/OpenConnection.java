@@ -30,7 +30,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     private static final int CHECKS_PER_TIMEOUT = 4;
 
-    /** {@link ServerConnections} ticks every 100 ms. One second spans the gap between a busy sender's requests. */
+    /** {@link #onIdleTick} runs every 100 ms. Ten ticks are longer than the gap between a busy sender's requests. */
     private static final int IDLE_TICKS_BEFORE_CLOSE = 10;
 
     private static final long HTTP2_NO_ERROR = 0;

@@ -61,7 +61,7 @@ public record InspectCommands(Invocation invocation) {
         return printList(first, first.leadership().path("paused").asBoolean());
     }
 
-    /** Runs the command without an instance to query. */
+    /** Runs the command directly against the database, without querying an instance. */
     public int run(ElectionSource source) {
         var model = source.status();
         boolean paused = model.hasNonNull("pause");
@@ -169,8 +169,9 @@ public record InspectCommands(Invocation invocation) {
     }
 
     /**
-     * Resolves a name to an instance ID. An unknown name is an error, but an unknown ID is passed on, because the
-     * history outlives the list of instances. That list needs more permissions; without it, any value is passed on.
+     * Resolves a name to an instance ID. An unknown name is an error, but an unknown ID is returned unchanged, because
+     * the history outlives the list of instances. Reading that list may need more permissions than reading the history.
+     * If the list cannot be read, any value is returned unchanged.
      */
     private static String historyInstance(ElectionSource source, String name) {
         boolean looksLikeId = name.matches(".*-[0-9a-f]{8}"); // Such as web-1-319bf855.

@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * The state of the {@link ConsentMachine}. A request is a leader's request to ride through a PostgreSQL outage.
  *
- * @param highestTerm the highest term that this instance has led or read from Redis. Older requests are ignored.
+ * @param highestTerm the highest term that this instance has led or read from Redis. Requests of lower terms are
+ *     ignored.
  * @param received the latest request, unless its bid has been released
  * @param reply the latest reply of this instance
  * @param promisedUntil when this instance may bid again, or empty if it may bid now
@@ -61,9 +62,10 @@ record ConsentState(
     }
 
     /**
-     * Lowers the highest term to one that both stores agree on. The stores can lose terms if a zone with both primaries
-     * fails, and this instance would then ignore the new leader's requests. Nothing changes during a promise, because
-     * the release of the lower term could otherwise end a promise that was made for a higher one.
+     * Lowers the highest term to one that both stores agree on. If the Redis and PostgreSQL primaries fail together, as
+     * in a zone outage, both stores can lose the latest terms. Without this method, this instance would ignore the new
+     * leader's requests as too old. Nothing changes during a promise, because the release of the lower term could
+     * otherwise end a promise that was made for a higher one.
      */
     ConsentState withAgreedTerm(Term term) {
         return promisedUntil.isEmpty() && highestTerm.isGreaterThan(term)

@@ -47,7 +47,7 @@ sealed interface HandoverCommand {
     record PrepareClaim(HandoverMessage request) implements HandoverCommand {}
 
     /**
-     * Completes a request.
+     * Completes a {@link StepDownRequest}.
      *
      * @param wasLeader whether this instance was the verified leader when the request arrived or started
      * @param failure the reason why this instance remains the leader, or empty if it no longer holds the requested term

@@ -108,7 +108,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
 
     /**
      * Returns when a leader retries a failed read. The minimum delay leaves room within the rate limit for the requests
-     * that follow if it has been replaced: a rejected renewal, a release, and the first bids.
+     * that follow if the leader has been replaced: a rejected renewal, a release, and the first bids.
      */
     Deadline nextReadRetry(long now) {
         return nextRetry(now).later(Deadline.after(Timing.MIN_REQUEST_INTERVAL.multipliedBy(3), now));

@@ -44,7 +44,7 @@ final class RoutingLoop {
     /** The time limit for the entire handover of the routing, including the API requests. */
     private static final Duration STOP_TIMEOUT = HANDOVER_TIMEOUT.plusSeconds(2);
 
-    /** An occasional write conflict is normal, so one is logged only after this many consecutive failures. */
+    /** An occasional write conflict is normal, so conflicts are logged only after this many failures in a row. */
     private static final int CONFLICT_LOG_THRESHOLD = 5;
 
     /** How often a standby checks its access to the Kubernetes API. */

@@ -44,7 +44,10 @@ public final class RunLog {
     private static final SqlStatement RECORD_START = SqlStatement.load(FILE, "record_start");
     private static final SqlStatement RECORD_RESULT = SqlStatement.load(FILE, "record_result");
 
-    /** The round trip of a clock query makes the invocation time uncertain, which widens the window by as much. */
+    /**
+     * The round trip of a clock query makes the invocation time uncertain, which widens the window by as much. A query
+     * that takes longer than this is repeated, up to {@link #MAX_CLOCK_READINGS} readings in total.
+     */
     private static final Duration ACCEPTABLE_UNCERTAINTY = Duration.ofMillis(100);
 
     private static final int MAX_CLOCK_READINGS = 3;
@@ -79,7 +82,7 @@ public final class RunLog {
     /**
      * Records a run unless another is in the window or still running. If the call fails, it is safe to repeat.
      *
-     * @param extension how much the start deadline has been extended
+     * @param extension the time that does not count against the start deadline, such as the wait after a promotion
      */
     public ProgramEvent recordRun(Duration extension) {
         try {

@@ -37,7 +37,7 @@ public sealed interface Program {
     /** The main process has exited. Any remaining processes do not affect the exit code. */
     record Finished(int exitCode) implements Program {}
 
-    /** Applies the changes that hold even while the program is being stopped. {@link Supervision} makes the others. */
+    /** Applies the transitions that occur even while the program is stopping. {@link Supervision} makes the rest. */
     default Program after(Event event) {
         return switch (this) {
             case Spawning _ when event instanceof Event.Spawned(var pid) -> new Foreground(pid);

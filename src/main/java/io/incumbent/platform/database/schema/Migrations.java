@@ -21,9 +21,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 /**
  * Applies the Flyway migrations one at a time, on the connection that holds the schema lock.
  *
- * <p>If the connection is in autocommit mode, Flyway is configured to use a session-level lock. Only then does it use a
- * single connection and record each migration in the transaction that applied it. If the caller has begun a
- * transaction, Flyway runs entirely inside it and cannot end it, so a pooler keeps all statements on one connection.
+ * <p>If the connection is in autocommit mode, Flyway is configured to use a session-level lock. Only with that lock
+ * does Flyway use a single connection and record each migration in the transaction that applied it. If the caller has
+ * begun a transaction, Flyway runs inside it and cannot end it, so a pooler keeps all statements on one connection.
  */
 @RegisterForProxy(targets = Connection.class)
 final class Migrations {
@@ -51,7 +51,7 @@ final class Migrations {
      * Applies all pending migrations in autocommit mode. In a transaction, applies only the next one, so that its table
      * locks are not held during later migrations.
      *
-     * @param stallLimit how long a migration may wait for this process
+     * @param stallLimit how long PostgreSQL lets a migration's transaction stay idle if this process stalls
      * @return whether the schema is now up to date
      */
     boolean apply(Connection lockHolder, Duration stallLimit) throws SQLException, SetupException {

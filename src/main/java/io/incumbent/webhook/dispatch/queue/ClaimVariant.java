@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * One form of the statement in {@code claim.sql}, which explains why it varies. Each form is parsed only once.
  *
- * @param limit an upper bound on the number of fresh signals, and on the number of retries
+ * @param limit an upper bound on the number of first attempts and, separately, on the number of retries
  * @param sourceCount the number of source names in the request
  */
 record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sourceCount) {

@@ -177,7 +177,7 @@ public class RejectedSignals {
         limitedLog.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.label(), message, null);
     }
 
-    /** Records a webhook that the outage buffer has dropped. Its key is logged, so that it can be requested again. */
+    /** Records a webhook that the outage buffer has dropped. Logs its key, so that a resend can be requested. */
     public void recordDropped(Rejection rejection, Dropped entry, boolean authenticated) {
         var reason = rejection.reason();
         count(reason, entry.source(), authenticated);

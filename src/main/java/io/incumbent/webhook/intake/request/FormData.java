@@ -14,8 +14,8 @@ import java.util.TreeSet;
 
 /**
  * The fields of an {@code application/x-www-form-urlencoded} body. Query string decoders are not suitable for it,
- * because they stop at {@code #} or after a number of fields. The rest of the body would be delivered although no
- * signature covers it.
+ * because they stop at {@code #} or after a number of fields. The signature check would then miss the rest of
+ * the body, which would be delivered unverified.
  *
  * @param fields the names and values, with each byte as one character. Decoded text could take six times the memory.
  */

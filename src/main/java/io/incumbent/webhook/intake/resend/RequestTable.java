@@ -55,7 +55,7 @@ public class RequestTable {
         this.group = identity.group();
     }
 
-    /** Records the requests as unconfirmed unless they are known, and locks their bodies until the transaction ends. */
+    /** Locks the bodies for this transaction, and inserts new requests as unconfirmed (no success response yet). */
     void recordAndLock(Connection connection, List<SignalRow> rows) throws SQLException {
         LOCK_BODIES
                 .with("group_name", group)
@@ -69,6 +69,7 @@ public class RequestTable {
     /**
      * Returns the given requests and all others that could belong to the same events, in order of arrival.
      *
+     * @param span how long resends are expected after an event's first request
      * @param limit the most requests to return for each body
      */
     Map<Body, List<RecordedRequest>> findRelated(Connection connection, List<SignalRow> rows, Duration span, int limit)
@@ -100,7 +101,7 @@ public class RequestTable {
                 .execute(connection);
     }
 
-    /** Marks the requests as confirmed. Returns the keys of locked rows, which the caller must retry. */
+    /** Records that success responses were sent. Returns the keys of locked rows, which the caller must retry. */
     List<RequestKey> confirm(Connection connection, List<RequestKey> keys) throws SQLException {
         return CONFIRM.with("group_name", group)
                 .with("sources", Sql.column(keys, String[]::new, RequestKey::source))

@@ -27,7 +27,7 @@ interface VerificationKey {
      */
     boolean verifies(List<byte[]> content, List<String> signatures);
 
-    /** Verification with a public key is far slower than computing an HMAC. */
+    /** Returns whether this is a public key, with which verification is far slower than computing an HMAC. */
     default boolean isPublic() {
         return false;
     }

@@ -47,8 +47,8 @@ final class LenientResponses implements HttpHeadersFactory {
     }
 
     /**
-     * If a response is both chunked and has a Content-Length, the target may disagree about where it ends, so the
-     * connection must not be reused. The parser silently removes that header, so the removal adds "Connection: close".
+     * Headers that add "Connection: close" when the parser removes Content-Length, which it silently does if a response
+     * is also chunked. The target may disagree about where such a response ends, so the connection must not be reused.
      */
     private static final class ResponseHeaders extends DefaultHttpHeaders {
 

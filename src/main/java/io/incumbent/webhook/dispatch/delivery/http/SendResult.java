@@ -21,6 +21,6 @@ public sealed interface SendResult {
     /** No connection could be opened. */
     record NotConnected(String reason) implements SendResult {}
 
-    /** A connection was available, but permission to send was denied. Nothing was sent. */
+    /** A connection was available, but the caller's {@code maySend} check returned false. Nothing was sent. */
     record NotPermitted() implements SendResult {}
 }
