@@ -31,7 +31,7 @@ final class SocketBuffers {
     /** A socket gets at most this fraction of the remaining reserve at a time, so that windows shrink gradually. */
     private static final int RESERVE_DIVISOR = 16;
 
-    /** A socket is busy if it receives the size of a base buffer within this time, unlike one with only heartbeats. */
+    /** A socket is busy if it receives a base buffer of data within this time. Heartbeats alone stay below that. */
     private static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
 
     private final boolean limited;
@@ -62,7 +62,7 @@ final class SocketBuffers {
         }
     }
 
-    /** Sizes the send buffer. The caller sizes the receive buffer by telling the result which input to expect. */
+    /** Sizes the send buffer. To size the receive buffer, call {@code expectInput} or {@code expectWebSocket} next. */
     Usage configure(SocketChannel socket) {
         if (limited) {
             socket.config().setSendBufferSize(baseBytes);
@@ -100,7 +100,7 @@ final class SocketBuffers {
             var _ = socket.closeFuture().addListener(_ -> freeReserveBytes += reservedBytes);
         }
 
-        /** Enlarges the receive buffer. Call this before a handshake, and for a request, whose size is unknown. */
+        /** Enlarges the receive buffer. Call this for a new connection, and for each request, whose size is unknown. */
         void expectInput(long now) {
             if (receive != null) {
                 int loan = receive.renew(receiveLimit(reservedBytes), now);

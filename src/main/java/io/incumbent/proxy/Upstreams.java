@@ -18,8 +18,8 @@ final class Upstreams {
     private static final int IDLE_CLOSE_DELAY_MILLIS = 10;
 
     /**
-     * Unlike a reset, an orderly close leaves a local port in TIME_WAIT for a minute. At this rate, such ports take up
-     * less than half of Linux's 28,000. Idle connections that are closed beyond this rate may be reset.
+     * Limits orderly closes, because each leaves a local port in TIME_WAIT for a minute, unlike a reset. This rate uses
+     * less than half of Linux's 28,000 ephemeral ports. Idle connections that are closed beyond it may be reset.
      */
     static final int ORDERLY_CLOSES_PER_SECOND = 200;
 

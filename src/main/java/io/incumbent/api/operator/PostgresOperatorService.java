@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 
 /**
  * Stores operator commands in PostgreSQL. Step-downs and transfers are executed asynchronously by the leader. All other
- * commands take effect immediately. Once a command is stored, a failed query is never reported as its failure.
+ * commands take effect immediately. Once a command is stored, it is not reported as failed just because a later query
+ * for its result fails.
  */
 @Singleton
 final class PostgresOperatorService implements OperatorService {
@@ -142,8 +143,8 @@ final class PostgresOperatorService implements OperatorService {
         do {
             try {
                 leader = table.latestLeader().filter(Leader::held);
-                // Work that overran its stop timeout is recorded before the next term begins. Querying it after the
-                // leader therefore cannot miss it.
+                // If the work overruns its stop timeout, that is recorded before the next term begins. This query
+                // follows the query for the leader, so it cannot miss the overrun once a new leader has been seen.
                 slowStop = table.slowStop(former.term());
                 if (leader.isPresent() && leader.get().term() > former.term()) {
                     return outcomeOfElection(command, former, leader.get(), slowStop);

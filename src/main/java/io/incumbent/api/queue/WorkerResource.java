@@ -148,7 +148,7 @@ class WorkerResource {
         return toResponse(body.claim(), claims.extend(body.claim(), body.lease()), DeliveryStatus.PROCESSING);
     }
 
-    /** Records the outcome of an attempt. In leader-only mode, a standby rejects failure reports with a 503. */
+    /** Records an outcome. If only the leader processes signals, a standby rejects failure reports with a 503. */
     private Response settle(ClaimHandle claim, Outcome outcome, DeliveryStatus status) throws SQLException {
         var settlement = claims.settle(Map.of(claim, outcome));
         return settlement.notLeader()

@@ -37,8 +37,8 @@ public final class StartupSettings {
     }
 
     /**
-     * Checks the configuration files, but reads none from the working directory. There, they may belong to another
-     * application, such as the program that {@code incumbent run} supervises.
+     * Checks the configuration files, and keeps Quarkus from reading any in the working directory. Files in that
+     * directory may belong to another application, such as the program that {@code incumbent run} supervises.
      */
     public static void ignoreWorkingDirectory() {
         // A native binary resolves the working directory lazily. Resolve it now, before user.dir is changed.
@@ -59,7 +59,7 @@ public final class StartupSettings {
 
     /**
      * Lets the driver accept a session with {@code default_transaction_read_only}, which it would mistake for a
-     * PostgreSQL standby. The queries themselves detect a real standby.
+     * PostgreSQL replica. The queries themselves detect a real replica.
      */
     public static void allowReadOnlySessions() {
         System.setProperty("quarkus.datasource.jdbc.additional-jdbc-properties.targetServerType", "preferPrimary");

@@ -56,7 +56,7 @@ public final class PostgresLease implements LeaseStore {
         return connections.run(table::read).responseToProbe().orElse(new LeaseResponse.Reserved(table.reservation()));
     }
 
-    /** A probe suffices: it needs the privileges of a bid, and {@link LeadershipStore#checkAccess} tests a login. */
+    /** Only probes. A probe needs the same privileges as a bid, and {@link LeadershipStore} tests a new login. */
     @Override
     public void checkAccess(Duration timeout) {
         var _ = probe(timeout);

@@ -59,7 +59,7 @@ public record Timing(
      * its last millisecond has ended.
      */
     static final Duration LEASE_RESOLUTION = Duration.ofMillis(1);
-    /** How long it takes for a timeout to reach the election. */
+    /** The time allowed for the election thread to learn that a call to a store has timed out. */
     static final Duration TIMEOUT_LATENCY = Duration.ofMillis(10);
 
     /** How much longer than the TTL a failover may take while both stores are available. */
@@ -208,8 +208,8 @@ public record Timing(
     }
 
     /**
-     * Returns the maximum backoff after a failed candidacy. It doubles with each consecutive verification failure,
-     * because each of those has claimed a term and so added a row to the history.
+     * Returns the maximum backoff after a failed candidacy. It doubles with each consecutive failure to verify a
+     * term, because each such candidacy has claimed a term and so added a row to the history.
      */
     Duration candidacyBackoff(int failedVerifications) {
         var initial = Durations.max(retryInterval(), MIN_CANDIDACY_BACKOFF);

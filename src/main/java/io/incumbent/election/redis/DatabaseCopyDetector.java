@@ -33,7 +33,7 @@ final class DatabaseCopyDetector {
             return value.equals(leaseValue) ? this : new WatchedHolder(bid, expiresAt, value, renewals + 1);
         }
 
-        /** A leader of this database may renew its lease once after its term has expired, when it tries to resume. */
+        /** Requires two renewals: a leader of this database may renew once as it tries to resume an expired term. */
         boolean keepsRenewing(long now) {
             return renewals > 1 && expiresAt.hasPassed(now);
         }

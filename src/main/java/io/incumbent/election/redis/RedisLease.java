@@ -74,8 +74,8 @@ public record RedisLease(
         if (reply.reservation().isPositive()) {
             return new LeaseResponse.Reserved(reply.reservation());
         }
-        // A free lease is also denied if Redis knows a higher term or this bid was released. A rejection must name a
-        // holder, so this bid stands in.
+        // Redis denies even a free lease if it knows a higher term or this bid was released. A rejection must name a
+        // holder, so it names this bid in those cases.
         return reply.toRejection(holder.orElse(new LeaseHolder(bid, Optional.empty())));
     }
 

@@ -20,7 +20,7 @@ public final class ReplicaCounter {
 
     private static final Duration FIRST_WAIT_TIMEOUT = Duration.ofMillis(500);
 
-    /** Ends the count on a server that merely echoes the requested number. */
+    /** Stops {@link #countWithWait} if a server replies to WAIT with whatever number of replicas was requested. */
     private static final int MAX_REPLICAS = 100;
 
     private static final int RENEWALS_UNTIL_RETRY = 10;
@@ -73,7 +73,7 @@ public final class ReplicaCounter {
         return latestWait;
     }
 
-    /** Acknowledgments come from the replication offsets in INFO or from WAIT. Without replicas, none are needed. */
+    /** Returns whether acknowledgments are known to be available, from INFO or WAIT, or no replica has to send any. */
     private boolean canGetAcknowledgments(ReplicationInfo info) {
         boolean offsetsSuffice = info.hasPosition() && timing.allowsPeriodicAcknowledgments();
         return offsetsSuffice || waitWorks || replicas.expected().orElse(0) == 0;
@@ -111,7 +111,7 @@ public final class ReplicaCounter {
                         info.id(), grant.epoch(), grant.synchronizations(), info.respondingReplicas()));
     }
 
-    /** WAIT returns how many replicas responded. This requests one more than is known, until it gets fewer. */
+    /** Counts by repeating WAIT for one more replica than is known, until fewer respond than were requested. */
     private Uni<Void> countWithWait(Duration timeout) {
         int sought = replicas.mostSeen() + 1;
         return redis.wait(Integer.toString(sought), Long.toString(Math.max(1, timeout.toMillis())))

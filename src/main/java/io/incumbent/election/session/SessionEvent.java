@@ -17,7 +17,7 @@ sealed interface SessionEvent {
     /** A handover has begun, so the work must stop and stay stopped. */
     record DrainRequested() implements SessionEvent {}
 
-    /** Like {@link DrainRequested}, but the deadline is extended for as long as the session responds. */
+    /** Like {@link DrainRequested}, but the work may exceed its stop timeout for as long as the session responds. */
     record FailbackRequested() implements SessionEvent {}
 
     /** The handover is over. If it was abandoned, the session may resume under the same term. */

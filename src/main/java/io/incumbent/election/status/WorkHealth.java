@@ -39,7 +39,7 @@ public final class WorkHealth {
         this.exitLoop = history.exitLoop();
     }
 
-    /** Returns the number of failures in a row. For failing work, whatever the cause, returns at least the limit. */
+    /** Returns the consecutive failures, but at least {@link WorkFailure#FAILURE_LIMIT} if the work is failing. */
     public long consecutiveFailures() {
         int count = Math.max(streak.size(), exitLoop.size());
         return isFailing() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;

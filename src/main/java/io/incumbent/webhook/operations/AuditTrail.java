@@ -29,7 +29,7 @@ record AuditTrail(String group) {
     record Entry(
             long id, Instant startedAt, long signalCount, boolean finished, TimeRange received, TimeRange completed) {}
 
-    /** Adds a command and returns its ID. Without a filter, it is finished. With one, see {@link #recordProgress}. */
+    /** Adds a command and returns its ID. A command with a filter stays unfinished until {@link #recordProgress}. */
     long add(
             Connection connection,
             String action,

@@ -31,7 +31,6 @@ public record StoredHeaders(String text) {
             "transfer-encoding",
             "upgrade");
 
-    /** Returns whether a header with this name may be stored. */
     public static boolean isAllowed(String name) {
         return !EXCLUDED.contains(name.toLowerCase(Locale.ROOT));
     }

@@ -95,8 +95,8 @@ public final class DatabaseSetup implements DatabaseReadiness {
     }
 
     /**
-     * Removes the time limit and keeps the backoff short, for a caller that has a deadline of its own and must notice
-     * a recovery just before it. Call this before {@link #start}.
+     * Removes the time limit and keeps the backoff short. A caller with a deadline of its own uses this, so that the
+     * setup succeeds even if the database recovers just before that deadline. Call this before {@link #start}.
      */
     public void retryUntilStopped() {
         deadline = Optional.empty();
@@ -154,7 +154,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
                 return;
             }
             var problem = failure.get();
-            // Even a permanent problem is retried, except by `incumbent migrate`, because a user waits for its result.
+            // Even a permanent problem is retried. Only `incumbent migrate` gives up, because a user is waiting for it.
             boolean isFatal = runMode == RunMode.MIGRATE && !problem.isTransient();
             boolean isLastAttempt = isPastDeadline() || isFatal;
             var message = isFatal ? problem.message().withoutRetry() : problem.message();

@@ -9,7 +9,7 @@ import java.time.Duration;
  * attempts cannot make several renewals in a row fail. Every fourth attempt uses the extended wait, because PostgreSQL
  * cancels an autovacuum that holds the lock only after {@code deadlock_timeout}, which is one second by default.
  *
- * @param stall see {@link #stallLimit}
+ * @param stall how long the holder of the schema lock may be idle while it blocks others; see {@link #stallLimit}
  */
 public record LockTimeouts(Duration regular, Duration extended, Duration stall) {
 
@@ -32,7 +32,7 @@ public record LockTimeouts(Duration regular, Duration extended, Duration stall) 
         return config.lockHolderIdleTimeout().orElse(Duration.ofMillis(millis));
     }
 
-    /** Returns the timeout for an attempt. Attempts are numbered from 1. */
+    /** Returns how long an attempt may wait for a table lock. Attempts are numbered from 1. */
     Duration forAttempt(int attempt) {
         return attempt % ATTEMPTS_PER_EXTENDED_WAIT == 0 ? extended : regular;
     }

@@ -68,7 +68,7 @@ final class BodyParser {
             var content = secret.isPresent() ? verifyAndRedact(request, secret.get()) : body;
             return new ParsedBody(content, Optional.of(jsonReader.readDocument(content.bytes())));
         } catch (JsonSyntaxException e) {
-            // This cannot skip the verification, because a source with a secret in the body accepts only JSON.
+            // Accepting a non-JSON body skips no verification: a source with a secret in the body accepts only JSON.
             if (source.filter(Source::acceptsAnyBody).isPresent()) {
                 return new ParsedBody(body, Optional.empty());
             }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * intake receives them with the request.
  *
  * @param settings the source's settings, or empty if the source is not configured by name
- * @param nameAllowed whether the request may specify a source name
+ * @param nameAllowed whether the request may name its source in the query parameter {@code source}
  */
 public record ResolvedSource(
         Optional<Source> settings,
@@ -39,7 +39,7 @@ public record ResolvedSource(
         return authentication.isExpensive();
     }
 
-    /** Returns the handshakes that match the head of a POST request. Its body decides whether it is one of them. */
+    /** Returns the handshakes that match the head of a POST request. Only the body can confirm such a match. */
     List<Handshake> possibleHandshakes(IntakeRequest.Head head) {
         return settings.map(Source::handshakes).orElse(List.of()).stream()
                 .filter(handshake -> handshake.matchesHead("POST", head.values()))

@@ -53,7 +53,8 @@ public class ResendFilter {
             return result;
         }
         table.recordAndLock(connection, rows);
-        // Confirmations move from memory to the table, so reading them in this order misses none.
+        // A request is confirmed once it has received a success response. Confirmations move from memory to the table,
+        // so reading the memory before the table misses none.
         var pendingConfirmations = confirmations.pending();
         var span = rows.stream()
                 .map(row -> scheduleOf(row).maxSpan())

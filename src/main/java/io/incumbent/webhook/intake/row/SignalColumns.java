@@ -37,7 +37,7 @@ public final class SignalColumns {
                 rows, signal -> signal.trace().flatMap(TraceContext::tracestate).orElse(null));
         var headers = textColumn(
                 rows, signal -> signal.headers().map(StoredHeaders::text).orElse(null));
-        // A column of only nulls is sent as an empty array. Most bodies are JSON, so true is encoded as null.
+        // Most bodies are JSON, so true is encoded as null: a column of only nulls is sent as a cheap empty array.
         var jsonFlags = Sql.column(rows, Boolean[]::new, row -> row.signal().json() ? null : false);
         var orderingKeys = textColumn(rows, signal -> signal.orderingKey().orElse(null));
         return insert.with("bodies", bodies)
