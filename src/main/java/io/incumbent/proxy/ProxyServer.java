@@ -49,7 +49,7 @@ final class ProxyServer {
      */
     private final Duration shutdownBudget;
 
-    /** How much of the budget is used up. {@link #finishRequests} also subtracts this from its own limit. */
+    /** The used part of {@link #shutdownBudget}. {@link #finishRequests} also subtracts it from its own limit. */
     private volatile Duration spentInShutdown = Duration.ZERO;
 
     private volatile OptionalLong shutdownAt = OptionalLong.empty();
@@ -122,7 +122,7 @@ final class ProxyServer {
         }
     }
 
-    /** Runs the first phase of a {@link Drain}. Only the part of it that falls within a shutdown uses the budget. */
+    /** Runs the first phase of a {@link Drain}. Only time spent during a shutdown uses {@link #shutdownBudget}. */
     void awaitOpenRequests() throws InterruptedException {
         long start = System.nanoTime();
         var spent = spentInShutdown;

@@ -26,7 +26,7 @@ class SigningKeys {
 
     private static final Duration MIN_CACHE_TIME = Duration.ofSeconds(5);
 
-    /** A value of more than three digits does not match. Like a missing one, it results in {@link #MAX_CACHE_TIME}. */
+    /** If {@code max-age} is missing or has more than three digits, {@link #MAX_CACHE_TIME} applies. */
     private static final Pattern MAX_AGE = Pattern.compile("max-age=(\\d{1,3})\\b");
 
     /** A set of keys, and how long it may be used before it is reloaded. */

@@ -47,7 +47,7 @@ final class MemoryMeter {
     /** The objects that represent one header or query parameter. */
     private static final int FIELD_OVERHEAD = 160;
 
-    /** The security and REST contexts, which webhooks do not have. */
+    /** The security and REST contexts that Quarkus creates for a request. Webhook requests do not have them. */
     private static final int FRAMEWORK_OVERHEAD = 7 * 1024;
 
     private final Channel channel;
@@ -120,7 +120,7 @@ final class MemoryMeter {
         boolean http2 = request.version() == HttpVersion.HTTP_2;
         int stream = request.streamId();
         long size = Math.min(request.response().bytesWritten(), MAX_BUFFERED_RESPONSE);
-        // The task runs after the flush. It must not refer to the request, which would stay in memory during a burst.
+        // The task runs after the flush. It must not capture the request, or a burst would keep many of them in memory.
         channel.eventLoop().execute(() -> {
             boolean nextRequestStarted = requestCount != requestNumber;
             if (http2) {

@@ -15,10 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Implements {@code incumbent smoke-test NAME}, which the Helm chart runs in a separate pod. It verifies one
- * guarantee of a release from a client's point of view, and prints either {@code passed: ...} to standard output or
- * {@code failed: ...} to standard error. The exit code is 0 on success, 1 on failure, and 2 if the settings are
- * invalid.
+ * Implements {@code incumbent smoke-test NAME}, which the Helm chart runs in a separate pod. It verifies one guarantee
+ * of a Helm release from a client's point of view, and prints either {@code passed: ...} to standard output or {@code
+ * failed: ...} to standard error. The exit code is 0 on success, 1 on failure, and 2 if the settings are invalid.
  *
  * <p>{@code one-endpoint} needs permission to list EndpointSlices, and {@code failover} needs permission to delete
  * pods. Both use {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}, which Kubernetes sets. The two
@@ -57,7 +56,6 @@ public final class SmokeTestCommand {
         }
     }
 
-    /** Runs the test and returns the exit code. */
     public int run(List<String> arguments) {
         var name = String.join(" ", arguments);
         try {

@@ -23,7 +23,6 @@ public record Invocation(
         return parsed.matchedOptionValue(Options.URL, List.of());
     }
 
-    /** Returns the value of the command's first positional argument. */
     public Optional<String> argument() {
         return argument(0);
     }
@@ -65,7 +64,7 @@ public record Invocation(
         return new ParameterException(parsed.commandSpec().commandLine(), message);
     }
 
-    /** Fails with a usage error if one of the options is present. The message names what it conflicts with. */
+    /** Throws a usage error if one of the options is present, saying that it cannot be used with {@code conflict}. */
     public void reject(String conflict, List<String> options) {
         for (var option : options) {
             if (has(option)) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, List<Failure> failures) {
 
-    /** Bids have a minimum interval. This exceeds it, so the standby can bid as soon as the lease is released. */
+    /** Exceeds the minimum interval between two bids, so that the standby can bid again right after the release. */
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(75);
 
     private static final Duration MAX_BACKOFF = INITIAL_BACKOFF.multipliedBy(16);
@@ -29,7 +29,7 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     /** @param drained whether the work had already been drained for this standby */
     record Failure(String instance, String reason, boolean drained) {}
 
-    /** @param supportsPreparation false for an instance of an earlier release, which is nominated without preparing */
+    /** @param supportsPreparation false for an instance of an earlier version, which is nominated without preparing */
     record Successor(String instance, boolean supportsPreparation) {}
 
     /**

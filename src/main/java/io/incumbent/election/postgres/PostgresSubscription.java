@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class PostgresSubscription implements NotificationSubscription {
 
-    /** Polling uses half of the 10 requests per second that an instance may send to a store. */
+    /** An instance may send 10 requests per second to a store. Polling at this interval uses half of them. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** The interval between runs while this instance is listening, or while polls are failing. */

@@ -25,7 +25,7 @@ final class ReadBackConnection {
     private final FreshConnections freshConnections;
     private final Ticker ticker;
 
-    /** Makes a bid wait for the login of {@link #openIfAbsent}, instead of starting another one. */
+    /** Makes a bid wait for a login that {@link #openIfAbsent} has begun, instead of starting a second one. */
     private final ReentrantLock loginLock = new ReentrantLock();
 
     // Guarded by this. At most one connection is stored, and the caller that removes it must store or close it.

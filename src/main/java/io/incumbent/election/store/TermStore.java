@@ -44,7 +44,7 @@ public interface TermStore {
     /** Throws if this instance could not claim a free term and verify it on a new connection. It changes nothing. */
     void checkAccess();
 
-    /** Like {@link #prepareClaim}, but only opens the read-back connection, unless one is open or being opened. */
+    /** Opens the read-back connection, unless one is open or being opened. Skips the test of {@link #prepareClaim}. */
     void logInEarly();
 
     /** Returns whether a claim would have to wait for the group's row. It neither waits nor keeps the lock. */
@@ -87,7 +87,7 @@ public interface TermStore {
     /**
      * Releases the term that this bid holds, if any. A claim for this bid that arrives later is rejected.
      *
-     * @param successor the instance to reserve the next term for briefly, or empty for an open election
+     * @param successor the instance for which the next term is briefly reserved, or empty for an open election
      */
     void release(Bid bid, EndReason reason, Optional<String> successor);
 
@@ -152,7 +152,7 @@ public interface TermStore {
      * @param confirmed the instances that responded to the leader, most recent first. They can reach both stores and
      *     are participating in the election.
      * @param alive all instances that could take over according to their last heartbeat, which may be out of date
-     * @param priorities the priority of each instance, except for instances of a release that has no priorities
+     * @param priorities the priority of each instance, except for instances whose version predates priorities
      * @param failures the failures of each instance that has any
      */
     record Standbys(
@@ -167,7 +167,7 @@ public interface TermStore {
 
         /**
          * Returns whether an instance can be asked to prepare its claim. The numbered handover messages for this were
-         * introduced in the same release as priorities, so an instance that has a priority understands them.
+         * introduced in the same version as priorities, so an instance that has a priority understands them.
          */
         public boolean supportsPreparation(String instance) {
             return priorities.containsKey(instance);

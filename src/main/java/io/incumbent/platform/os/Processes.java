@@ -58,7 +58,7 @@ public final class Processes {
         return ifPositive(Libc.GETPGID.call(pid));
     }
 
-    /** Returns the session, or empty if the process has exited. */
+    /** Returns the POSIX session ID, or empty if the process has exited. */
     public static OptionalInt sessionOf(long pid) {
         return ifPositive(Libc.GETSID.call(pid));
     }
@@ -67,7 +67,7 @@ public final class Processes {
         return id > 0 ? OptionalInt.of(id) : OptionalInt.empty();
     }
 
-    /** The exit of a child process. The exit code is 128 + n if it was killed by signal n. */
+    /** The exit of a child process. The exit code is 128 + n if it was killed by OS signal n. */
     public record Exit(int pid, int exitCode) {}
 
     /** Blocks until any child exits, and reaps it. Returns empty if this process has no children. */

@@ -10,11 +10,11 @@ public interface Probe {
     Result PASSED = new Passed();
 
     enum Kind {
-        /** Replaces the liveness probe until it has passed. */
+        /** Runs instead of the liveness probe until the first success. */
         STARTUP,
         /** Decides whether the work is healthy. */
         LIVENESS,
-        /** Holds back requests and deliveries until it has passed, but never fails the work. */
+        /** Requests and deliveries wait until this probe has passed. It never marks the work as failed. */
         READINESS
     }
 
@@ -40,7 +40,7 @@ public interface Probe {
     /** Runs the check, and blocks until it has finished or timed out. */
     Result run() throws InterruptedException;
 
-    /** Returns the delay after each start. Until it ends, a liveness probe cannot fail and other kinds cannot pass. */
+    /** Returns how long after the work starts a liveness probe cannot fail and other probes cannot pass. */
     default Duration initialDelay() {
         return Duration.ZERO;
     }

@@ -90,7 +90,7 @@ public record ProgramOptions(
         return words.subList(start, words.size());
     }
 
-    /** The options of a long-running program. The health command is for a shell, and the probes are in JSON. */
+    /** The options of a long-running program. A shell runs the health command, and each probe is a JSON text. */
     public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand, Map<Probe.Kind, String> probes) {
 
         public static final DaemonOptions DEFAULT = new DaemonOptions(ExitZero.UNSPECIFIED, Optional.empty(), Map.of());

@@ -40,7 +40,10 @@ public final class LoginDriver extends Driver {
      */
     private static final int SEND_BUFFER_BYTES = 16_384;
 
-    /** Carries the configured {@code prepareThreshold} in the URL. {@code PoolerCheck} applies it if it is safe. */
+    /**
+     * The URL parameter that keeps the configured {@code prepareThreshold}. Named statements are unsafe behind a
+     * pooler, so connections start without them, and {@code PoolerCheck} applies the threshold only to direct ones.
+     */
     public static final String DIRECT_THRESHOLD = "directPrepareThreshold";
 
     private static final Log LOG = Log.of(LoginDriver.class);
@@ -136,7 +139,7 @@ public final class LoginDriver extends Driver {
         }
     }
 
-    /** Returns at least one host. Hosts that have recently failed or were standbys are left out, unless all were. */
+    /** Returns at least one host. Skips hosts that recently failed or were replicas, unless none would remain. */
     private static Iterator<CandidateHost> candidateHosts(Properties properties) throws SQLException {
         var names = properties.getProperty(PGProperty.PG_HOST.getName(), "").split(",", -1);
         var ports = properties.getProperty(PGProperty.PG_PORT.getName(), "").split(",", -1);

@@ -12,11 +12,14 @@ import java.util.List;
  *
  * <p>Instances terminate transactions that stall. PostgreSQL does not show how much of a message has been transferred,
  * so a slow link looks like a lost host. A transfer therefore takes a <em>marker lock</em>, an advisory lock that no
- * other backend uses. {@link StallLimits} gives it a longer limit for as long as no statement waits for it.
+ * other backend uses. {@link StallLimits} lets a marked transaction stall longer, unless it blocks a statement.
  */
 public final class BodyTransfer {
 
-    /** Allows about 30 MB on the slowest link that carries {@link #LARGE_BYTES} within the default fence limit. */
+    /**
+     * The timeout of an upload. A link that only just carries {@link #LARGE_BYTES} within the default stall limit of a
+     * fenced transaction can send about 30 MB in this time.
+     */
     private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(2);
 
     /** The longer stall limit, and the timeout of a download. Hexadecimal encoding doubles the size of a download. */
@@ -51,7 +54,7 @@ public final class BodyTransfer {
                FOR KEY SHARE
             """);
 
-    /** A transaction cannot release its marker lock. To cancel the mark, it takes that lock in shared mode too. */
+    /** Cancels the mark. The marker lock cannot be released early, but is ignored if also held in shared mode. */
     private static final SqlStatement FINISH = SqlStatement.of("""
             SELECT pg_advisory_xact_lock_shared('leadership'::regclass::oid::bigint << 32 | pg_backend_pid())
                FOR KEY SHARE
@@ -79,7 +82,7 @@ public final class BodyTransfer {
         return rows;
     }
 
-    /** Gives up the longer limit. Call this before locking rows that other statements skip instead of waiting. */
+    /** Gives up the longer stall limit. Call this before locking rows that other statements skip if locked. */
     public static void finish(Connection connection) throws SQLException {
         FINISH.execute(connection);
     }

@@ -34,7 +34,6 @@ final class DeliveryAdmission {
     /** Once this many tenants are throttled, the target is assumed to be throttling all requests. */
     private static final int MIN_TENANTS_FOR_TARGET_THROTTLING = 2;
 
-    /** The decision on whether a delivery may start. */
     sealed interface Admission {
 
         /** The delivery may start. The caller must report the end of the delivery exactly once to release its slot. */
@@ -59,7 +58,7 @@ final class DeliveryAdmission {
     private long breakerOpenedAt;
 
     /**
-     * @param maxInFlight the number of slots for concurrent deliveries, at least 1. Retries may use a sole slot.
+     * @param maxInFlight the number of delivery slots, at least 1. If there is only one, retries may use it too.
      * @param targetName the name of the target in log messages
      */
     DeliveryAdmission(int maxInFlight, TargetLimits limits, TenantHolds tenantHolds, String targetName, Ticker ticker) {

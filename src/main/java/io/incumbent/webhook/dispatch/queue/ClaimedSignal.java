@@ -38,7 +38,7 @@ public record ClaimedSignal(
         Duration retryAge,
         Optional<Term> term) {
 
-    /** Returns a copy that is older by the time that it took to read the body. */
+    /** Returns a copy with the given body, and with the time that it took to read the body added to both ages. */
     ClaimedSignal withBody(SignalBody newBody, Duration readTime) {
         return new ClaimedSignal(
                 handle,

@@ -44,12 +44,15 @@ final class PackedValues {
 
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    /** A handle is a kind, then a position and a length of this width. No body that PostgreSQL stores needs more. */
+    /**
+     * A handle packs a kind, a position and a length. The last two have this many bits each, which is enough for any
+     * body that PostgreSQL can store.
+     */
     private static final int BITS = 30;
 
     private static final int MASK = (1 << BITS) - 1;
 
-    /** A copy is faster to read than a view, but a long one would double the memory for the body. */
+    /** Strings up to this length are copied for speed. Longer ones are read through a view, to save memory. */
     private static final int MAX_COPIED_LENGTH = 8192;
 
     private final char[] text;
