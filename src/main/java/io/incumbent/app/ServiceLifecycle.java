@@ -135,7 +135,7 @@ class ServiceLifecycle {
         this.managementEnabled = managementEnabled;
     }
 
-    /** Runs after all other observers, so that an invalid configuration is rejected before anything is started. */
+    /** Runs after all other CDI observers, so that an invalid configuration is rejected before anything is started. */
     void start(
             @Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event,
             ServerTls tls,
@@ -274,9 +274,9 @@ class ServiceLifecycle {
     }
 
     /**
-     * Stops all components before their dependencies are closed. Stopping the program and the handover has no effect if
-     * {@link #shutDownGracefully} has already done so. The dispatcher extends the claims of open deliveries until this
-     * point.
+     * Stops all components before their dependencies are closed. Stopping the program and leaving the election have no
+     * effect if {@link #shutDownGracefully} has already done both. The dispatcher extends the claims of open deliveries
+     * until this point.
      */
     void stop(@Observes @Priority(Interceptor.Priority.PLATFORM_BEFORE) ShutdownEvent event)
             throws InterruptedException {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Relays one request and its response. {@link Exchanges} decides when and where to {@link #send} it. The two bodies are
  * relayed independently, because a server may respond before it has read the request body (the <em>upload</em>).
  *
- * <p>If the next hop is the leader's proxy, it either <em>accepts</em> the request by passing it to its application,
- * and announces that with HTTP 100 if there is a body, or it <em>returns</em> the request so that it can be sent again.
+ * <p>If the next hop is the leader's proxy, that proxy either <em>accepts</em> the request or <em>returns</em> it to be
+ * sent again. To accept a request, it passes it to its application, and responds with HTTP 100 if there is a body.
  */
 final class Exchange {
 
@@ -45,7 +45,7 @@ final class Exchange {
     private boolean clientBeganUpload;
     private boolean responseEnded;
 
-    /** Whether the upload outlasts the response. An application may still be reading after it has sent HTTP 2xx. */
+    /** Whether to keep relaying the upload after the response, as an application may keep reading after HTTP 2xx. */
     private boolean needsWholeUpload;
 
     private boolean upstreamReusable;
@@ -84,8 +84,8 @@ final class Exchange {
     }
 
     /**
-     * Relays whatever has arrived from either side. Only the connection calls this. Each step can end the relay, so the
-     * next one tests {@link #upstream} again.
+     * Relays whatever has arrived from either side. Only {@link ClientConnection} calls this. Any step can end the
+     * relay, so each step checks {@link #upstream} again.
      */
     void advance() {
         if (upstream != null && !responseEnded) {

@@ -14,8 +14,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket to a client or an upstream. All that one read produces is written to the other socket as one buffer, and
- * reading pauses until the kernel has accepted it. Memory use therefore does not depend on chunk or frame sizes.
+ * A socket to a client or an upstream. The data from one read is written to the other socket as one buffer, and
+ * reading pauses until the kernel has accepted that buffer, so memory use does not depend on chunk or frame sizes.
  */
 final class HttpChannel extends ChannelDuplexHandler {
 
@@ -222,7 +222,7 @@ final class HttpChannel extends ChannelDuplexHandler {
         }
     }
 
-    /** Keeps the input, which may contain a complete response. */
+    /** Closes the socket, but keeps the input that has already been read, which may contain a complete response. */
     @Override
     public void exceptionCaught(ChannelHandlerContext unused, Throwable cause) {
         broken = true;

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Tells the leader through Redis that this instance will never bid again, so that its shutdown does not end a
- * ride-through. PostgreSQL also records the shutdown, but may fail before the leader has read that.
+ * ride-through. The shutdown is also recorded in PostgreSQL, but the outage may begin before the leader reads it.
  */
 public final class DepartureNotice implements TransitionListener {
 
@@ -43,7 +43,7 @@ public final class DepartureNotice implements TransitionListener {
     /** Sends the notice if this instance has left the election, and then runs {@code done}, even after a failure. */
     public void send(Runnable done) {
         if (calls.isPresent() && groupRidesThrough && currentRole.get() instanceof Role.Stopped) {
-            // A read of the mailbox first stores the given reply, which is all that is needed here.
+            // read() stores the given reply before it reads the mailbox. Only that write is needed here.
             calls.get().read(Optional.of(new ConsentReply.Departure(identity.instance())), _ -> done.run());
         } else {
             done.run();

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of an instance as the successor of another leader. A nomination does not grant leadership, but accepting
+ * The state of an instance as a possible successor of the leader. A nomination does not grant leadership, but accepting
  * one has two effects.
  *
  * <p>First, the nominee takes over even if it is asked to shut down a moment later. Otherwise a rollout that stops all
  * instances at once could leave the group without a leader.
  *
  * <p>Second, the nominee immediately reports that it is ready. A load balancer typically probes readiness once per
- * second and needs time to apply the result, and it would have no target in the meantime. The leader steps down as soon
- * as a probe has seen the successor as ready.
+ * second and needs time to apply the result, so it would have no target for a while if readiness began only with the
+ * term. The leader steps down as soon as a probe has seen the successor as ready.
  *
  * @param accepting false once the instance is shutting down. A nomination that was already accepted remains valid.
  * @param request the latest request from a leader, which either asks to prepare for a claim or nominates this instance

@@ -11,7 +11,7 @@ import java.util.Optional;
  * A group's term and instances, as read by a single statement. All times use the database clock.
  *
  * @param now when the statement ran
- * @param primary false if the rows came from a PostgreSQL standby, in which case they may be outdated
+ * @param primary false if the rows came from a PostgreSQL replica, in which case they may be outdated
  * @param term the latest term, or empty if the group has never had a leader
  */
 public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term, List<InstanceRow> instances) {
@@ -46,7 +46,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
      *
      * @param staleAfter the staleness threshold that the instance registered
      * @param frequentHeartbeats whether it sends a heartbeat every renew interval, which older releases do not
-     * @param supportsCommands whether its release obeys cordon and uncordon commands
+     * @param supportsCommands whether its version supports the cordon and uncordon commands
      * @param inCooldown whether it is temporarily ineligible because an operator made it step down
      * @param termExpiredAt when its most recent term expired, or empty if it released that term, still holds it, or
      *     has never been the leader
@@ -79,7 +79,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
      *
      * @param obstacle why it could not ride through
      * @param warning why a ride-through would be unsafe
-     * @param state the verdict for the metrics, or empty if no ride-through is expected of it
+     * @param state the label of {@code incumbent_ride_through_state}, or empty if no ride-through is expected
      */
     public record RideThroughRow(Optional<String> obstacle, Optional<String> warning, Optional<String> state) {}
 }

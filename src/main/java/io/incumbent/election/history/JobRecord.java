@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
  * The invocations that begin within one {@code --window} of each other share a single run.
  *
  * @param expectEvery how often the job should succeed, if that has been recorded
- * @param expectedSince when that was first recorded
+ * @param expectedSince when {@code expectEvery} was first recorded
  * @param succeededAt the end of the last successful run. Runs of earlier releases are not included.
  * @param missedSince the start of the window of the latest invocation that could not start the job
- * @param missedCause why it could not, or empty if the cause was an outage
- * @param blocked the latest run that has caused several later runs to be skipped
+ * @param missedCause why that invocation could not start the job, or empty if the cause was an outage
+ * @param blocked the latest run that lasted so long that at least three later runs were skipped
  */
 public record JobRecord(
         Optional<Recurrence> expectEvery,

@@ -18,16 +18,16 @@ import java.util.function.Consumer;
 
 /**
  * Sends the releases of terms and leases, and retries each for up to one TTL until its store confirms it. The election
- * waits only for the first attempt. Without retries, a brief stall of a store would leave a record that nobody uses,
- * and that blocks every election until it expires.
+ * waits only for the first attempt. Without retries, a brief stall of a store would leave behind an unused term or
+ * lease, which would block every election until it expires.
  *
  * <p>A release names its bid, so it is safe for a retry to be late or redundant. This class is thread-safe.
  */
 public final class Releases implements TransitionListener {
 
     /**
-     * The delay before each retry. Every failed release restarts it, and it is as long as the shortest backoff of a
-     * candidate. The retries therefore add no load while that candidate's own releases keep failing.
+     * The delay before each retry, which starts over whenever a store does not confirm a release. It equals the
+     * shortest backoff between bids, so retries add no load while new bids keep ending in unconfirmed releases.
      */
     private static final Duration RETRY_DELAY = Duration.ofMillis(600);
 
@@ -76,7 +76,7 @@ public final class Releases implements TransitionListener {
         return retryAt;
     }
 
-    /** This also runs after the instance has left the election, until the election thread stops. */
+    /** Starts a due retry, even after the instance has left the election, until the election thread stops. */
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
         takeDue(now).ifPresent(this::retry);

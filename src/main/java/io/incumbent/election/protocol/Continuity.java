@@ -8,12 +8,12 @@ import java.util.Optional;
  * rule out that the leader of such a term is still active. The package documentation explains how, under "Promotions".
  *
  * <p>A <em>witness</em> identifies a Redis primary and its data, and is stored in the term's row. A promoted replica
- * <em>inherits</em> that row. If Redis grants the lease after the promotion with the same witness, it has seen every
+ * <em>inherits</em> that row. If Redis grants the lease after the promotion with the same witness, Redis has seen every
  * leader since the row was written, and <em>vouches</em> that no term was lost.
  *
  * @param witness the {@link LeaseResponse.Granted#witness} of the latest grant, which PostgreSQL stores with the term
  * @param confirmedTimeline the timeline on which this bid has ruled out an active leader of a lost term, or zero
- * @param unconfirmed the latest promotion for which this bid has not ruled that out yet
+ * @param unconfirmed the latest promotion for which this bid has not yet ruled out such a leader
  */
 public record Continuity(Optional<String> witness, long confirmedTimeline, Optional<Promotion> unconfirmed) {
 

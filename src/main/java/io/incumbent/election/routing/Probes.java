@@ -83,8 +83,8 @@ class Probes {
      *
      * <p>A stopping instance keeps reporting its last result. Kubernetes routes requests to a terminating pod only
      * while no other pod is Ready and its own probe still succeeds. This lets the former leader serve requests until
-     * the Service routes to its successor. Otherwise no pod would serve them. The exception is an instance
-     * that exits after a failure of its program; see {@link InstanceHealth#leaveServices}.
+     * the Service routes to its successor. Otherwise no pod would serve them. An instance that exits because its
+     * program has failed does not keep its last result, but reports DOWN; see {@link InstanceHealth#leaveServices}.
      */
     @Produces
     @Singleton

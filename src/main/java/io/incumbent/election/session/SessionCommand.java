@@ -6,7 +6,7 @@ import io.incumbent.election.WorkFailure;
 /** A side effect that the {@link SessionMachine} requests. */
 sealed interface SessionCommand {
 
-    /** Sends a line. A deadline in it must first be saved in the runtime directory. */
+    /** Sends a response. Its deadline, if any, must first be saved in the runtime directory, to survive a crash. */
     record Send(long session, Response response) implements SessionCommand {}
 
     record Close(long session) implements SessionCommand {}

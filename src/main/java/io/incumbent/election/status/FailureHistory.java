@@ -29,8 +29,9 @@ record FailureHistory(WorkSnapshot snapshot) {
             if (isEarlyExit(failure)) {
                 continue;
             }
-            // The ready time is missing if the client may have stopped on purpose, or if an earlier release recorded
-            // the failure. Such a failure counts only if it was quick.
+            // An older session client cannot announce a stop, so a close after a long run may be intended, and is
+            // recorded without a ready time. Earlier releases record none either. A failure without a ready time
+            // counts only if it was quick.
             boolean inconclusive = failure.readyFor().isEmpty() && !failure.quick();
             boolean isLatest = streak.isEmpty();
             boolean recovered =

@@ -14,7 +14,7 @@ final class QueuedStream extends PrintStream {
     /** Collects the parts of a line, so that the output of other threads and processes cannot split it. */
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
-    /** @param logQueue the queue that runs the log handlers, whose writes are not queued a second time */
+    /** @param logQueue the queue whose thread runs the log handlers. That thread's writes are not queued again. */
     QueuedStream(PrintStream target, OutputQueue queue, OutputQueue logQueue) {
         super(OutputStream.nullOutputStream(), false, target.charset());
         this.target = target;

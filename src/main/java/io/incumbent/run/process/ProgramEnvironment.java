@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 /**
  * Derives the environment of the program and its health checks from that of Incumbent.
  *
- * <p>In a portable copy, the entry point ({@code portable/entry.c}) hides the variables that are meant for the program
- * but would also affect Incumbent, such as {@code QUARKUS_*}, by adding a prefix. This class removes it again.
+ * <p>Some variables, such as {@code QUARKUS_*}, are meant for the program but would also affect Incumbent. In a
+ * {@linkplain PortableLayout portable copy} of the binary, the entry point ({@code portable/entry.c}) hides them by
+ * adding a prefix to their names. This class removes the prefix again.
  *
  * @param passSettings whether to keep Incumbent's settings, which contain passwords
  * @param portable whether Incumbent runs from a portable copy
@@ -36,7 +37,7 @@ public record ProgramEnvironment(boolean passSettings, boolean portable) {
         }
         boolean hidden = portable && variable.startsWith(HIDDEN_PREFIX);
         var original = hidden ? variable.substring(HIDDEN_PREFIX.length()) : variable;
-        // A hidden Quarkus password belongs to the program. Its prefix keeps it from matching the second pattern.
+        // A hidden Quarkus password belongs to the program. Its prefix keeps it from matching QUARKUS_PASSWORD.
         boolean isSetting = SETTING.matcher(original).lookingAt()
                 || QUARKUS_PASSWORD.matcher(variable).lookingAt();
         return isSetting && !passSettings ? Optional.empty() : Optional.of(original);

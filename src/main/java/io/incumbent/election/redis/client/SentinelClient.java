@@ -27,7 +27,7 @@ final class SentinelClient implements PooledClient {
 
     static final String LOOKUP_FAILED = "Cannot connect to any of the provided endpoints";
 
-    /** An address can be a load balancer for several Sentinels, so a lookup repeats addresses to reach this count. */
+    /** An address may be a load balancer for several Sentinels, so a lookup with fewer addresses reuses them. */
     private static final int MIN_ATTEMPTS = 3;
 
     private final Vertx vertx;
@@ -106,8 +106,8 @@ final class SentinelClient implements PooledClient {
     }
 
     /**
-     * Makes the next lookup start with the given Sentinel, unless its address has other credentials or another database
-     * than the first one. Such an address remains a fallback, so that all instances use the same settings.
+     * Makes the next lookup start with the given Sentinel, unless its credentials or database differ from those of the
+     * first configured address. Such a Sentinel remains a fallback, so that all instances use the same settings.
      */
     private void prefer(int index) {
         preferred = addresses.get(index).hasSameSettingsAs(addresses.getFirst()) ? index : 0;

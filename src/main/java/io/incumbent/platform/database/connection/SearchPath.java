@@ -19,7 +19,7 @@ import org.postgresql.PGConnection;
  */
 public record SearchPath(Optional<String> schema) {
 
-    /** Detects a pooler as {@link PoolerCheck} does. It is uncached, because poolers break named statements. */
+    /** Detects a pooler as {@link PoolerCheck} does. Poolers break named statements, so this statement is uncached. */
     private static final SqlStatement SET_UNLESS_POOLED = SqlStatement.of("""
             SELECT CASE WHEN pg_backend_pid() = :backend_pid
                         THEN set_config('search_path', '"' || :schema || '"', false)

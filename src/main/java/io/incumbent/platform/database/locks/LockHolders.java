@@ -54,14 +54,14 @@ public final class LockHolders {
         if (row.getBoolean("transfers")) {
             return new LockHolder.Transfer();
         }
-        // Another group may have a longer fence limit, which its own instances enforce.
+        // Leave another group's fenced transaction to that group's instances, which may allow it to stall for longer.
         if (row.getBoolean("mid_exchange") && !row.getBoolean("other_fence")) {
             return new LockHolder.Exchange();
         }
         return row.getBoolean("writes") ? new LockHolder.Writer() : new LockHolder.Maintenance();
     }
 
-    /** Returns false if the backend has made progress since it was listed, or if this role may not signal it. */
+    /** Terminates the backend. Returns false if it has progressed since it was listed, or if permission is denied. */
     static boolean terminate(Connection connection, LockHolder holder) throws SQLException {
         try {
             return SET_UP.then(TERMINATE

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings that select the tables of an installation. An instance publishes their fingerprint, so that a command
- * can tell without a database connection that it has the same settings. Different settings can still lead to the same
- * tables, for example through a pooler.
+ * The settings that select the tables of an installation. An instance publishes their fingerprint, so that a CLI
+ * command can check, without connecting to the database, that its own settings match the instance's. Different settings
+ * can still lead to the same tables, for example through a pooler.
  *
  * @param user matters because each role can have its own search path
  */

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 @Singleton
 class PostgresClaimStore implements ClaimStore {
 
-    /** How long a pull worker waits for memory. */
+    /** How long a pull worker waits for memory to become available for the bodies of the signals that it claims. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     /** How often a pull worker that is waiting for memory checks whether smaller signals have arrived. */
