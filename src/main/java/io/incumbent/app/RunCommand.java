@@ -20,7 +20,7 @@ final class RunCommand {
 
     private RunCommand() {}
 
-    /** @param decoded the parsed options. Their command is decoded text, which this method replaces with its bytes. */
+    /** @param decoded the parsed options, whose decoded command this method replaces with the original bytes */
     static void launch(ProgramOptions decoded, String... args) {
         if (!Kernel.isAvailable()) {
             ExitMessage.exitWithStartupError(
@@ -29,7 +29,8 @@ final class RunCommand {
         var raw = ProgramOptions.rawArguments(args);
         var options = decoded.withRawCommand(raw);
         if (PortableLayout.current().isPresent()) {
-            // An image's scripts and probes may look for their program with pgrep -f, and must not find this process.
+            // A portable copy runs in the program's image, whose scripts and probes may look for the program with
+            // pgrep -f. This process has the program in its arguments, so erase them to prevent a match.
             ProcessTitle.erase(raw.subList(1, raw.size()));
         }
         try {
@@ -51,7 +52,7 @@ final class RunCommand {
         Launcher.serve(RunMode.RUN, Optional.of(options), Main::exit);
     }
 
-    /** The error has been printed, and a failure to record it changes neither the output nor the exit code. */
+    /** Records that the job could not start. If recording fails, the output and the exit code stay the same. */
     private static void recordStartFailure(JobOptions job, int exitCode) {
         StartupSettings.logToStandardError();
         StartupSettings.ignoreWorkingDirectory();

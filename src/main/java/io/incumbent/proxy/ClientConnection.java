@@ -248,7 +248,7 @@ final class ClientConnection {
         shedding = true;
     }
 
-    /** An open request keeps the connection busy, unless its client has half-closed and may therefore have left. */
+    /** A connection with an open request is never idle, unless its client has half-closed it and may have left. */
     boolean isIdleFor(Duration duration, long now) {
         boolean clientMayHaveLeft = channel.hasInputEnded() && channel.isWritable();
         return (exchange == null || clientMayHaveLeft) && now - activeAt >= duration.toNanos();

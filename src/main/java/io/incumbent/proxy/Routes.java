@@ -17,8 +17,8 @@ import java.util.concurrent.Executor;
 import org.jboss.logging.Logger.Level;
 
 /**
- * Knows where requests can be sent right now. The route to another instance is only a hint, because that instance
- * checks its own term. The latest one therefore stays in use while PostgreSQL is down.
+ * Determines where requests can be sent right now. The route to another instance is only a hint, because that instance
+ * checks its own term. The last known route therefore stays in use while PostgreSQL is down.
  */
 final class Routes {
 
@@ -30,7 +30,7 @@ final class Routes {
         /**
          * Returns the leader's registration, or empty if there is no leader or it has no proxy. This method blocks.
          *
-         * @param mayRepeat whether further calls are likely to follow soon
+         * @param mayRepeat whether further calls are likely soon, so that the database connection should stay open
          */
         Optional<Registration> findLeader(boolean mayRepeat) throws SQLException, IOException;
     }
@@ -67,7 +67,7 @@ final class Routes {
         this.directory = directory;
     }
 
-    /** Returns empty while requests have to wait. */
+    /** Returns the route for a new request, or empty while requests have to wait. */
     Optional<Route> current() {
         var term = leadership.term();
         if (term.isPresent()) {
@@ -91,7 +91,7 @@ final class Routes {
         return leadership.term().isPresent();
     }
 
-    /** Returns whether the application at the end of the route may no longer act. */
+    /** Returns whether the route is outdated: its local term is no longer valid, or another leader has been seen. */
     boolean isOver(Route route) {
         return switch (route) {
             case Route.Local local -> !leadership.isLeaderFor(local.term());
@@ -99,7 +99,7 @@ final class Routes {
         };
     }
 
-    /** Returns false if the route leads to this instance's application, and that has stopped or is being stopped. */
+    /** Returns false if the route leads to this instance's application and the application is stopping or stopped. */
     boolean isServing(Route route) {
         return !(route instanceof Route.Local local) || (!isOver(route) && target.acceptsRequests(local.term()));
     }

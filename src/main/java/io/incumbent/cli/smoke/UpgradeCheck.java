@@ -17,7 +17,7 @@ final class UpgradeCheck implements Retry.Attempt<String> {
 
     static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** How long an error may last that can be temporary, such as a failed image pull or a Role not yet in effect. */
+    /** How long to tolerate an error that may be temporary, such as a failed image pull or a Role not yet in effect. */
     static final Duration ERROR_GRACE = Duration.ofSeconds(30);
 
     private final String selector;

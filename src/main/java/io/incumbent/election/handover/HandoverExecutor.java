@@ -167,7 +167,7 @@ final class HandoverExecutor {
         }
     }
 
-    /** Reports exactly one result. If that is {@code DrainOverdue}, another event follows once the work has stopped. */
+    /** Drains the work and reports one result. After {@code DrainOverdue}, it also reports when the work stops. */
     private void drain(TermWork termWork, boolean limited) {
         boolean succeeded = false;
         Optional<CompletionStage<?>> overdueStop = Optional.empty();

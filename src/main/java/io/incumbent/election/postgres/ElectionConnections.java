@@ -36,7 +36,7 @@ public final class ElectionConnections implements PoolStates {
      */
     private static final int ACQUISITION_TIMEOUT_PERCENT = 75;
 
-    /** How long a call waits for others before it uses another connection, as a percentage of the call timeout. */
+    /** How long a call waits for a busy connection before it uses another, as a percentage of the call timeout. */
     private static final int SHARING_TIMEOUT_PERCENT = 5;
 
     private final AgroalDataSource coordination;

@@ -36,13 +36,14 @@ record ServiceInspector(
         boolean requiresLeaderLabel =
                 selector.path(PodLabelWriter.LABEL).asText().equals(PodLabelWriter.LEADER);
         if (requiresLeaderLabel) {
-            if (isLeader) { // Only the leader knows that any other pod behind the Service is not the leader.
+            // A standby skips this check, because the other pod behind the Service may be the leader.
+            if (isLeader) {
                 slicesWithOtherPods().forEach(slice -> problems.add(strayEndpoint(slice)));
             }
         } else if (mode == Mode.LABEL) {
             problems.add(problem("it does not follow the leader. Add " + LEADER_LABEL + " to its selector."));
         } else {
-            // In this mode, the leader writes its own slice, so the selector matters only if it adds other pods.
+            // In EndpointSlice mode, the leader writes its own slice. The selector matters only if it adds other pods.
             slicesWithOtherPods().forEach(slice -> problems.add(explainOtherPods(selector, slice)));
         }
         return List.copyOf(problems);

@@ -74,7 +74,7 @@ public final class Roles {
         return snapshot.now().plus(margin).isBefore(expiry(term));
     }
 
-    /** Returns when a term expires. A stored expiry more than one TTL after the renewal results from a wrong clock. */
+    /** Returns when a term expires, capped at one TTL after its renewal. Only a wrong clock causes a later expiry. */
     static Instant expiry(TermRow term) {
         var latestPossible = term.ttl().map(term.renewedAt()::plus).orElse(term.expiresAt());
         return latestPossible.isBefore(term.expiresAt()) ? latestPossible : term.expiresAt();
@@ -182,7 +182,7 @@ public final class Roles {
 
     /**
      * Returns whether an instance lost its term by missing its renewals, and has not sent a heartbeat since the first
-     * one was overdue. Without this rule, a crashed leader would briefly be listed as a standby.
+     * missed renewal was overdue. Without this rule, a crashed leader would briefly be listed as a standby.
      */
     private boolean stoppedWhileLeader(InstanceRow row) {
         var expiry = unreleasedTermOf(row).map(Roles::expiry).or(row::termExpiredAt);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Makes SmallRye Config read secrets literally. By default, it treats {@code $} as the start of an expression and keeps
  * a trailing line break as part of the value.
  *
- * <p>Expressions that can be resolved still work in configuration files, and in addresses, which may contain a
- * password. Registered in {@code META-INF/services}.
+ * <p>Addresses are covered too, because they may contain a password. Expressions that can be resolved still work in
+ * any address, and in secrets from configuration files. This class is registered in {@code META-INF/services}.
  */
 public final class LiteralSecrets implements ConfigSourceInterceptorFactory {
 

@@ -31,7 +31,7 @@ public record ServiceAccount(Path directory) {
         return new String(read("namespace"), UTF_8).strip();
     }
 
-    /** Takes the values of {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}. */
+    /** Builds the API server's URL from {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}. */
     public static URI apiUrl(String host, String port) {
         return URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }

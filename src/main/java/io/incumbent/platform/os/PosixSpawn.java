@@ -31,7 +31,7 @@ public record PosixSpawn(
     /**
      * Starts the program. A script without a shebang line is run with {@code sh}, as a shell would do.
      *
-     * <p>This is meant to be called once per process. It makes this process ignore the same signals as the program,
+     * <p>This is meant to be called once per process. It makes this process ignore the same OS signals as the program,
      * because an ignored signal can only be passed on by inheritance.
      *
      * @param allowed is checked immediately before the system call

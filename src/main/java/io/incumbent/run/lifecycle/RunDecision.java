@@ -17,7 +17,7 @@ public sealed interface RunDecision {
     /** The invocation must not start the job because of another run. */
     record Skip(SkipReason reason, RecordedRun run) implements RunDecision {}
 
-    /** The runs were read after the start deadline, when a duplicate may already have been deleted. */
+    /** The runs were read after the start deadline, when retention may already have deleted a duplicate run. */
     record TooLate() implements RunDecision {}
 
     enum SkipReason {
@@ -61,7 +61,8 @@ public sealed interface RunDecision {
     }
 
     /**
-     * Applies the start deadline, which the lifecycle cannot enforce if the process is paused during a check.
+     * Turns {@link Vacant} into {@link TooLate} after the start deadline. {@link JobLifecycle} cannot enforce that
+     * deadline if the process is paused while it reads the runs.
      *
      * @param age the age of the invocation, sampled after the runs were read
      */

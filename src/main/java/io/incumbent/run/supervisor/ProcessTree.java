@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Operations on all descendants of the supervisor. The methods that send an OS signal return the processes that did not
- * receive it, for {@link UndeliveredSignals}. Those have just exited, or belong to a user whom the supervisor cannot
- * act as.
+ * receive it, for {@link UndeliveredSignals}. Such a process has just exited, or belongs to a user whom the supervisor
+ * cannot act as.
  */
 public final class ProcessTree {
 

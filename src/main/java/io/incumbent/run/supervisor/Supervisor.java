@@ -227,7 +227,7 @@ public final class Supervisor {
                 threads.submit("report that SIGKILL failed", () -> undelivered.report(Kernel.SIGKILL, failed));
             }
         } catch (RuntimeException e) {
-            // The processes could not be listed, for example because too many files are open. The command is repeated.
+            // Listing the processes failed, for example with too many open files. The state machine repeats KillAll.
             if (!reportedListingFailure) {
                 reportedListingFailure = true;
                 threads.warn("cannot send SIGKILL, retrying: " + e);

@@ -12,14 +12,14 @@ import java.util.Set;
 /**
  * Keeps one source's backlog from delaying the other sources of a target. An ordinary claim takes the oldest signals of
  * all sources. If it finds a backlog, a <em>round</em> begins, in which some claims are <em>turns</em>: they prefer
- * the sources that the round has not served yet. The round ends when those cannot fill a claim, or the backlog is gone.
+ * the sources that the round has not served yet. The round ends when a turn is not full, or the backlog is gone.
  */
 final class SourceRotation {
 
     /** A full claim indicates a backlog if it contains a signal that has waited this long. */
     private static final Duration BACKLOG_AGE = Duration.ofSeconds(1);
 
-    /** A turn costs an additional statement, so a fast dispatcher offers one for only a few of its claims. */
+    /** A turn costs an additional statement, so turns are at least this far apart, however frequent claims are. */
     private static final Duration MIN_TURN_INTERVAL = Duration.ofMillis(100);
 
     /** Senders can choose the names of sources, so a round must be bounded. */
@@ -34,7 +34,7 @@ final class SourceRotation {
         this.nextTurnAt = new Deadline(now);
     }
 
-    /** Returns the sources that get the first offer of the next claim, or empty if it is an ordinary claim. */
+    /** Returns the sources that the next claim tries first, or empty if the next claim is an ordinary one. */
     synchronized Optional<SourceSelection> nextTurn(long now) {
         boolean hasOneSource = !sources.inverted() && sources.names().size() == 1;
         boolean roundInProgress = !served.isEmpty();
@@ -45,7 +45,7 @@ final class SourceRotation {
         return Optional.of(sources.without(served));
     }
 
-    /** Records what the sources of a turn have received. */
+    /** Records the signals that a turn claimed from its preferred sources. */
     synchronized void recordTurn(List<ClaimedSignal> signals, int requested) {
         markServed(signals, signals.size() == requested);
     }

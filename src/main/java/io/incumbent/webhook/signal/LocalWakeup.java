@@ -31,8 +31,8 @@ public class LocalWakeup {
 
     /**
      * Reports new signals that wait behind earlier ones with the same ordering key. Notifying for each of them would
-     * cause claims that find nothing and delay the key's next delivery, so they share one delayed notification. That
-     * one is needed because the earlier signals may have finished before the new ones became visible.
+     * cause claims that find nothing and delay the key's next delivery, so they share one delayed notification. It
+     * cannot be omitted, because the earlier signals may have finished before the new ones became visible.
      */
     public void notifySignalsBlocked() {
         if (delayedCallPending.compareAndSet(false, true)) {

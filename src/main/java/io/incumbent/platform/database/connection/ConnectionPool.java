@@ -161,7 +161,7 @@ public class ConnectionPool {
 
     /**
      * Evicts invalid idle connections. Validation is the only way to detect that the PostgreSQL server has become a
-     * standby. It runs at most once per second, because Agroal does not wake a waiting caller after validating a
+     * replica. It runs at most once per second, because Agroal does not wake a waiting caller after validating a
      * connection.
      */
     private void validateIdleConnections() {

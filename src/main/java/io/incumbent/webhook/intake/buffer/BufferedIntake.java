@@ -60,7 +60,8 @@ public class BufferedIntake {
     public void add(UUID id, NewSignal signal, long arrivalNanos, Responder responder, boolean authenticated) {
         Supplier<Duration> age = () -> Duration.ofNanos(ticker.nanos() - arrivalNanos);
         var row = new SignalRow(id, signal, new SignalRow.Arrival(arrivalNanos, /* buffered= */ true));
-        // The digest identifies copies of a signal. With a key derived from the body, the arrival time matters too.
+        // The buffer treats entries with the same source, key and digest as copies. A signal whose key is derived from
+        // its body gets no digest, because whether it is a duplicate also depends on its arrival time.
         var digest = signal.key().isDerivedFromBody()
                 ? Optional.<String>empty()
                 : Optional.of(HexFormat.of().formatHex(signal.bodyDigest()));
