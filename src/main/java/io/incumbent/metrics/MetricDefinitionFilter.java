@@ -24,7 +24,6 @@ class MetricDefinitionFilter implements MeterFilter {
 
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** The name prefixes of the metrics that have the {@code target} label. */
     private static final List<String> TARGET_PREFIXES =
             List.of("incumbent.deliver", "incumbent.dispatch.", "incumbent.queue.");
 
@@ -43,7 +42,7 @@ class MetricDefinitionFilter implements MeterFilter {
         this.group = Tag.of("group", group);
     }
 
-    /** An observer is not an instance. With an instance's metrics, it would look like a group without a leader. */
+    /** Drops Incumbent's metrics in an observer, which would otherwise look like a group without a leader. */
     @Override
     public MeterFilterReply accept(Meter.Id id) {
         return runMode == RunMode.OBSERVE && id.getName().startsWith("incumbent.")

@@ -2,7 +2,6 @@ package io.incumbent.api.access;
 
 /** The permission that an endpoint requires. {@link AccessRules} maps each permission to a role. */
 public enum Permission {
-    /** The endpoint is open to everyone. */
     PUBLIC,
 
     /** Send webhooks. The intake route enforces this according to {@code incumbent.signals.authentication}. */

@@ -32,7 +32,7 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
         context.put(REJECTION_CONTEXT_KEY, Rejection.of(problem.status(), problem.detail()));
     }
 
-    /** Keeps the head, which later shows whether the sender was authenticated. */
+    /** Keeps the request's head, whose {@code authenticated} flag is set later if the sender is verified. */
     static void recordHead(RoutingContext context, IntakeRequest.Head head) {
         context.put(HEAD_CONTEXT_KEY, head);
     }

@@ -72,7 +72,7 @@ record CommandTable(ConnectionPool connections, String group) {
         return queryFirst(insert, row -> row.getLong("id")).orElseThrow();
     }
 
-    /** Finds an earlier request for the same handover that the leader has not rejected. */
+    /** Returns the ID of the latest matching handover command for this term that the leader has not rejected. */
     Optional<Long> findHandover(Command command, long term) throws SQLException {
         var query = SELECT_PENDING_HANDOVER
                 .with("group_name", group)

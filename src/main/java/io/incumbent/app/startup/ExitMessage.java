@@ -25,7 +25,6 @@ public final class ExitMessage {
         System.err.println(format(System.getenv(), "incumbent cannot start: " + message));
     }
 
-    /** Prints the error, and exits with code 1. */
     public static void exitWithStartupError(String message) {
         printStartupError(message);
         System.exit(1);

@@ -40,7 +40,7 @@ public final class RideThroughOutlook implements PollListener {
     private Optional<Diagnosis> loggedObstacle = Optional.empty();
     private boolean loggedSettingTooLow;
 
-    /** Whether this instance got a lease while another one held the term, so the two are not using the same lease. */
+    /** Whether this instance acquired a lease while another instance held the term, so their leases must differ. */
     private boolean usesOtherLease;
 
     public RideThroughOutlook(Timing timing, RedisReplicas replicas, StoreCalls calls, Advertisement advertisement) {
@@ -81,8 +81,8 @@ public final class RideThroughOutlook implements PollListener {
         boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
         boolean assessed = !obstacle.equals(initialObstacle()); // Only a leader's assessment replaces the initial one.
         var report = new RideThroughReport(canConsent, obstacle, warning, assessed, replicas.mostSeen());
-        // An urgent report gets a write of its own. An instance that uses another lease needs none, because it keeps
-        // trying to claim the term, and each claim includes the report.
+        // An urgent report triggers an extra write to PostgreSQL. An instance that uses another lease needs no extra
+        // write, because it keeps trying to claim the term, and each claim includes the report.
         boolean urgent = event instanceof Event.MembersPolled
                 || (canConsent != previous.canConsent() && !usesOtherLease)
                 || report.redisReplicas() > previous.redisReplicas();
@@ -90,8 +90,8 @@ public final class RideThroughOutlook implements PollListener {
     }
 
     /**
-     * A candidate claims a term only after it has acquired the lease. If it withdraws because the claim is rejected in
-     * favor of a holder, then that holder's lease is a different one. This is assumed until a leader is known again.
+     * A candidate claims a term only after it has acquired the lease. If the claim is rejected because another instance
+     * holds the term, that instance must be using a different lease. This is assumed until a leader is known again.
      */
     private void updateUsesOtherLease(Role role, Event event, long now) {
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Rejected rejected)) {

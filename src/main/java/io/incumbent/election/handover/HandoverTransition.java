@@ -116,7 +116,7 @@ final class HandoverTransition {
         }
     }
 
-    /** Waits for the successor to prepare before the drain, which can be skipped, or to accept its nomination. */
+    /** Waits for the successor to prepare or to accept its nomination. Only the preparation can be skipped. */
     private void awaitReply(Phase.AwaitingReply awaiting, boolean due) {
         boolean termEnded = !draft.holds(awaiting.request().term());
         if (!awaiting.isNomination() && (termEnded || draft.skipsWaits())) {

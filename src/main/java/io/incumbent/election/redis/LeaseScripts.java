@@ -68,7 +68,7 @@ final class LeaseScripts {
      *
      * <p>The copy's {@code epoch} changes whenever the copy has been lost. It is part of the witness, with which Redis
      * proves after a PostgreSQL promotion that it has seen every leader (see {@code Continuity}). A leader that may act
-     * without its lease clears the epoch, because the expiry of the lease then does not prove that it has stopped.
+     * without its lease clears the epoch, because an expired lease then does not prove that this leader has stopped.
      */
     private static final String TERM_FUNCTIONS = """
             local function checksum(term, bid, hostname, since, database)

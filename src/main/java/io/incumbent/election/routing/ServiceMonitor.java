@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Inspects the Services periodically, and logs each problem once. The inspection is advisory: it has its own thread,
- * its permissions are optional, and its failed requests are not routing failures.
+ * Inspects the Kubernetes Services periodically, and logs each problem once. The inspection is advisory: it has its own
+ * thread, its permissions are optional, and its failed requests are not routing failures.
  */
 final class ServiceMonitor {
 
@@ -26,7 +26,7 @@ final class ServiceMonitor {
 
     static final Duration INTERVAL = Duration.ofSeconds(30);
 
-    /** Keeps a Role without the optional permissions from filling the API server's audit log. */
+    /** The interval if RBAC denies every inspection. It is long, so that denials do not fill the audit log. */
     static final Duration FORBIDDEN_INTERVAL = Duration.ofMinutes(10);
 
     private static final Duration MAX_ITERATION_TIME = Duration.ofMinutes(5);

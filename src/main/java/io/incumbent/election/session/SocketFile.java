@@ -18,13 +18,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** A listening socket and its file. */
+/** A listening Unix domain socket and its file. */
 public final class SocketFile implements Closeable {
 
     /** Connecting requires write permission, so the instance's user and the file's group may attach. */
     private static final String PERMISSIONS = "rw-rw----";
 
-    /** The limit of the JDK on Linux. */
+    /** The longest socket path that the JDK accepts on Linux. */
     private static final int MAX_PATH_BYTES = 106;
 
     private static final int S_IFMT = 0xF000;

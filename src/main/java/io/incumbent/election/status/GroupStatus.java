@@ -94,8 +94,8 @@ public record GroupStatus(
     /**
      * Whether the leader could ride through a PostgreSQL outage that began now.
      *
-     * @param reason why it could not
-     * @param warning why that would be unsafe
+     * @param reason why the leader could not ride through
+     * @param warning why a ride-through would be unsafe
      * @param state the verdict for the metrics, or empty if no ride-through is expected of the leader
      */
     @RegisterForReflection

@@ -43,10 +43,10 @@ public record StatusReader(LeadershipQueries queries, Supplier<Optional<Leadersh
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Outage outage) {}
 
-    /** Ignores the database if it is a replica, whose rows may be outdated. {@link Evidence} has the parameters. */
+    /** Ignores a PostgreSQL replica, whose rows may be outdated. See {@link Evidence} for the parameters. */
     public Evidence evidence(String group, Optional<String> leaderlessImpact) {
         var snapshot = Optional.of(queries.snapshot()).filter(GroupSnapshot::primary);
-        // The local state must be nearly as old as the snapshot, so it is read before the next query.
+        // Read the local state right after the snapshot, so that both describe nearly the same moment.
         var local = localState.get();
         var history = snapshot.isPresent() ? queries.history(Filter.NONE, RECENT_ENTRIES) : List.<Entry>of();
         List<JobRun> runs = snapshot.flatMap(GroupSnapshot::term)
@@ -90,7 +90,7 @@ public record StatusReader(LeadershipQueries queries, Supplier<Optional<Leadersh
                 Optional.empty());
     }
 
-    /** @param staleAfter the heartbeat age at which an instance is stale, or empty for its own threshold */
+    /** @param staleAfter the heartbeat age at which an instance is stale, or empty to use each instance's setting */
     public List<InstanceStatus> instances(Optional<Duration> staleAfter) {
         return new Roles(queries.snapshot(), localState.get()).instances(staleAfter);
     }

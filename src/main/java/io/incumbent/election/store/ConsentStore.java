@@ -25,6 +25,6 @@ public interface ConsentStore {
      */
     Receipt request(ConsentRequest request, Duration timeout);
 
-    /** Stores the reply unless the instance's last one was a {@link ConsentReply.Departure}, and reads the mailbox. */
+    /** Stores the reply, if any, and reads the mailbox. A stored {@link ConsentReply.Departure} is never replaced. */
     ConsentMailbox read(Optional<ConsentReply> reply, Duration timeout);
 }

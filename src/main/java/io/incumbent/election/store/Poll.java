@@ -28,10 +28,10 @@ public record Poll(
      *
      * @param standbys the rank of every other live, eligible instance that does not hold the latest term
      * @param holderMayResume whether another instance holds the latest term, has not released it, and is eligible
-     * @param awaitingSuccessor whether this instance has handed over its latest term, and no other instance has taken
-     *     over
+     * @param awaitingSuccessor whether this instance was the last leader and has handed over, but no other instance has
+     *     taken over yet
      * @param reservedForSelf whether the latest term has just been released to this instance
-     * @param handoverMessage the latest message of the nominee if the query names one, or otherwise of the leader
+     * @param handoverMessage the latest message of this instance's nominated successor if any, or else of the leader
      */
     public record Peers(
             Map<String, Rank> standbys,

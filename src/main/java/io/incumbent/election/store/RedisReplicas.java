@@ -33,7 +33,7 @@ public final class RedisReplicas {
         mostSeen = Math.max(mostSeen, proven);
     }
 
-    /** Adopts the number in PostgreSQL, because an instance that starts in an isolated zone sees no replica. */
+    /** Adopts the count stored in PostgreSQL, because an instance started in an isolated zone sees no replica. */
     public synchronized void onStored(int stored) {
         mostSeen = Math.max(mostSeen, stored);
     }
@@ -47,7 +47,7 @@ public final class RedisReplicas {
         return configured.equals(OptionalInt.of(0));
     }
 
-    /** Returns whether the first count is still pending. If the WAIT command has failed, it no longer is. */
+    /** Returns whether the first count of replicas is still pending. A failed WAIT command also ends this state. */
     public synchronized boolean isCounting() {
         return online.isEmpty() && !lacksWait;
     }

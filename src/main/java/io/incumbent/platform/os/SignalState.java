@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The signal settings that a program inherits from the process that executes it. Both sets have the layout of a
- * {@code sigset_t}, in which bit n - 1 represents signal n.
+ * The OS signals that are ignored or blocked, which a program inherits from the process that executes it. Both sets
+ * have the layout of a {@code sigset_t}, in which bit n - 1 represents signal n.
  */
 public record SignalState(long ignored, long blocked) {
 
@@ -29,7 +29,7 @@ public record SignalState(long ignored, long blocked) {
         }
     }
 
-    /** Returns a set, or an empty one if the kernel does not report it, as in some sandboxes. */
+    /** Parses the named signal set. It is empty if the kernel does not report it, as in some sandboxes. */
     private static long field(List<String> status, String name) {
         for (var line : status) {
             if (line.startsWith(name)) {

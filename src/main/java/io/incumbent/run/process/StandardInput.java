@@ -61,7 +61,7 @@ public final class StandardInput {
 
     /**
      * If the input is a terminal, starts copying it to the pipe that {@link #redirect} has requested. The program must
-     * not read the terminal itself: it has its own session, so after Ctrl-Z it would take the shell's input.
+     * not read the terminal itself: it runs in its own Unix session, so after Ctrl-Z it would take the shell's input.
      */
     public void relayTerminal(OutputStream pipe) {
         if (open && !isRedirected()) {

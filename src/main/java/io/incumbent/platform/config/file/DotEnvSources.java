@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * Makes Quarkus read {@code .env} with {@link DotEnvFile}. SmallRye Config's own reader is one of its default sources
- * and cannot be disabled separately, so the others are added again. Registered in {@code META-INF/services}.
+ * Makes Quarkus read {@code .env} with {@link DotEnvFile}. SmallRye Config's own reader cannot be disabled separately,
+ * so this disables all default sources and adds the others back. Registered in {@code META-INF/services}.
  */
 @StaticInitSafe
 public final class DotEnvSources implements SmallRyeConfigBuilderCustomizer {

@@ -20,7 +20,10 @@ public final class PgpoolFailover {
             "Turn off failover_on_backend_error and failover_on_backend_shutdown in Pgpool-II 4.3 or later, or connect"
                     + " directly to the primary.");
 
-    /** Each counts as on unless it is reported as off. Releases before 4.3 lack the second, but act as if it is on. */
+    /**
+     * The settings that trigger a failover. Each counts as on unless Pgpool-II reports it as off, because versions
+     * before 4.3 lack {@code failover_on_backend_shutdown} but behave as if it were on.
+     */
     private static final Set<String> TRIGGERS = Set.of("failover_on_backend_error", "failover_on_backend_shutdown");
 
     /** Only Pgpool-II understands this command. PostgreSQL logs it as an error, which the SQL comment explains. */
@@ -44,7 +47,7 @@ public final class PgpoolFailover {
             }
             return !enabled.isEmpty();
         } catch (SQLException e) {
-            // PostgreSQL or another proxy rejected the command, with any error code, unless the connection was lost.
+            // If the connection is still open, PostgreSQL or another proxy rejected the command. The error code varies.
             if (executor.isClosed()) {
                 throw e;
             }

@@ -31,7 +31,7 @@ public final class SignatureVerifier {
     /** Epoch seconds fit in this many digits for the next 3,000 years, so longer timestamps are in milliseconds. */
     private static final int MAX_EPOCH_SECOND_DIGITS = 11;
 
-    /** Each signature costs one verification per public key, and an unauthenticated client chooses their number. */
+    /** Kept low, because an unauthenticated client can send many signatures, each verified once per public key. */
     private static final int MAX_PUBLIC_KEY_SIGNATURES = 5;
 
     /** An HMAC is computed once per key, so an additional signature costs only a comparison. */

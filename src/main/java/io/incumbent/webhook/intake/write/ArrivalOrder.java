@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Restores the order of arrival of signals that several outage buffers have stored in another order. */
+/**
+ * Restores the arrival order of signals that were buffered during a PostgreSQL outage. Each instance stores its own
+ * buffer, so a later signal can reach the database before an earlier one.
+ */
 @Singleton
 class ArrivalOrder {
     private static final String FILE = "webhook/arrival_order.sql";
@@ -32,8 +35,9 @@ class ArrivalOrder {
     }
 
     /**
-     * Serializes the transactions that store a source's ordered signals, so that each one sees those before it. This is
-     * needed even before an outage: if commits stall, another instance's later signal must not commit without a delay.
+     * Serializes the transactions that store a source's ordered signals, so that each sees what earlier ones stored.
+     * The lock is needed even before an outage is detected: while one commit stalls, another instance must not commit a
+     * later signal without a delay.
      */
     void lock(Connection connection, String source) throws SQLException {
         LOCK_SOURCE.with("group_name", group).with("source", source).execute(connection);
@@ -55,7 +59,7 @@ class ArrivalOrder {
     }
 
     /**
-     * Delays the ordered signals that were inserted for the rows, and sorts the queues of their ordering keys.
+     * Delays the delivery of the rows that have an ordering key, and sorts each key's queue by time of arrival.
      *
      * @param rows rows of one source
      * @param delay how long the signals wait for earlier ones that may still be in the buffers of other instances

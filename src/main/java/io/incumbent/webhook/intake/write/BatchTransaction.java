@@ -61,8 +61,8 @@ class BatchTransaction {
         var filtered = resends.apply(connection, rows);
         var outcomes = insertExceptResends(connection, rows, filtered.duplicates(), term);
 
-        // A duplicate can have arrived before the request that stored its signal, which then gets the earlier time.
-        // The filter has found these times for resends. Add those of the duplicates that the insert has found.
+        // If a duplicate arrived before the request that stored the signal, the signal gets the earlier arrival time.
+        // The filter has returned the arrival times of resends. Add the times of the duplicates that the insert found.
         var arrivals = new ArrayList<>(filtered.earlierArrivals());
         for (int i = 0; i < rows.size(); i++) {
             if (outcomes.get(i) instanceof Stored.SameBody(var id)) {
@@ -73,7 +73,7 @@ class BatchTransaction {
 
         if (delay.isPositive()) {
             if (SignalRow.areLarge(batch)) {
-                // A large batch has a longer time limit. Give it up now, because the next step locks queue rows.
+                // Give up the longer stall limit of a large batch, because the next step locks queue rows.
                 BodyTransfer.finish(connection);
             }
             order.delayAndReorder(connection, rows, delay, earliestArrival(rows, arrivals));
