@@ -56,7 +56,7 @@ final class HealthCommandRunner {
 
     private record Command(List<String> arguments, String input, ProgramEnvironment environment, Duration timeout) {}
 
-    /** Must be called before each start of the program. */
+    /** Sets the program to check and its variables. Must be called before each start of the program. */
     void setTarget(ProgramProcess program, Map<String, String> variables) {
         target = new Target(program, variables);
     }
@@ -108,9 +108,9 @@ final class HealthCommandRunner {
     }
 
     /**
-     * Processes that outlive a health command become children of this process. Kills those of the current check, and
-     * reaps any that have exited. A daemon that has started its own Unix session, such as a shared SSH connection, is
-     * spared until the program ends.
+     * Kills the processes that the current check left behind, which have become children of this process, and reaps any
+     * child that has exited. A daemon that has started its own Unix session, such as a shared SSH connection, is spared
+     * until the program ends.
      */
     private static void removeLeftovers(ProgramProcess program, Instant checkStartedAt) {
         var self = ProcessHandle.current();
@@ -118,8 +118,8 @@ final class HealthCommandRunner {
                 .filter(child -> child.pid() != program.supervisorPid())
                 .toList();
         if (!program.isAlive()) {
-            // The list above may then include the supervisor of the next program, which must not be killed. The
-            // cleanup that follows the program's exit removes the leftovers instead.
+            // The program has exited, so the children may include the supervisor of the next program, which must not be
+            // killed. The cleanup that follows the program's exit removes the leftovers instead.
             return;
         }
         for (var child : children) {

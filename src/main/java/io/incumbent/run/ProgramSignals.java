@@ -69,8 +69,8 @@ public final class ProgramSignals {
         if (ImageMode.current() == ImageMode.NATIVE_RUN) {
             SystemSignals.handle("QUIT", () -> System.exit(Kernel.SIGNAL_EXIT_BASE + SIGQUIT));
         } else {
-            // The JVM does not let Java code handle SIGQUIT. With alarm() as its native handler, the signal number
-            // becomes the delay, so SIGQUIT turns into a SIGALRM three seconds later.
+            // The JVM does not let Java code handle SIGQUIT, so the C function alarm() is installed as its handler. It
+            // takes the signal number, 3, as its delay, so SIGQUIT turns into a SIGALRM three seconds later.
             SystemSignals.handle("ALRM", ProgramSignals::onQuit);
             Kernel.convertToAlarm(SIGQUIT);
         }

@@ -7,7 +7,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A semaphore, sized by the heap, whose units a request holds until its response is sent or its connection closed. */
+/**
+ * Limits the memory of concurrent requests with a semaphore whose size depends on the heap. A request holds its units
+ * until its response is sent or its connection is closed.
+ */
 public final class RequestQuota {
 
     private final int capacity;

@@ -90,8 +90,8 @@ public final class LocalInstance {
     }
 
     /**
-     * Returns the group that the settings select. Returns empty in a shell without the instance's settings, where a
-     * command applies to the local instance regardless of its group.
+     * Returns the group that the settings select. Returns empty if neither a group nor other instance settings are
+     * present. A command then applies to the local instance, regardless of its group.
      */
     static Optional<String> group() {
         return setting(GROUP_KEY).or(() -> hasInstanceSettings() ? Optional.of("default") : Optional.empty());
@@ -184,7 +184,7 @@ public final class LocalInstance {
         return otherGroup.isPresent() ? ProbeResult.NOTHING_OF_THIS_GROUP : ProbeResult.OBSERVER;
     }
 
-    /** Compares only a configured group, because a container's health check lacks the instance's --group option. */
+    /** Returns false if no group is set, because a container's health check lacks the instance's --group option. */
     private static boolean isOfOtherGroup(JsonNode health) {
         var group = setting(GROUP_KEY);
         if (group.isEmpty()) {

@@ -45,7 +45,7 @@ record SmokeTestSettings(Map<String, String> environment) {
         return optionalVariable("SMOKE_TEST_NAMESPACE").map(value -> requireValidName("SMOKE_TEST_NAMESPACE", value));
     }
 
-    /** Returns the URL of the release's Service, which is in this pod's namespace unless another one is configured. */
+    /** Returns the URL of the Helm release's Service, which is in this pod's namespace unless another one is set. */
     URI serviceUrl() {
         var host = service() + namespace().map("."::concat).orElse("");
         return URI.create("http://" + host + ":" + httpPort() + "/");

@@ -29,7 +29,10 @@ record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked,
         return new CommitStreak(Optional.empty(), Duration.ZERO, false, nextTestAt);
     }
 
-    /** The row must be locked twice in a row to end the streak, because another standby's test also locks it. */
+    /**
+     * Applies a test result. Another standby's test also locks the row, so {@code ROW_LOCKED} ends the streak only
+     * if it occurs twice in a row.
+     */
     CommitStreak after(TakeoverResult result, long sentAt) {
         long start = since.orElse(sentAt);
         return switch (result) {

@@ -95,8 +95,8 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     }
 
     /**
-     * Returns a listener that makes a new leader send its next poll early, because it cannot ride through a PostgreSQL
-     * outage before it has read the other instances.
+     * Returns a listener that makes a new leader send its next poll early. The leader needs the consent of the other
+     * instances to ride through a PostgreSQL outage, so it must first read the list of instances.
      */
     public TransitionListener memberRefresh() {
         return (before, _, step, now) -> {
@@ -107,8 +107,8 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     }
 
     /**
-     * Returns a listener that polls after each change of leader while any instance has failures. Failing work can end a
-     * term before the next regular poll, and the election that follows needs the current ranks.
+     * Returns a listener that polls after each change of leader if the work of any instance has failed recently.
+     * Failing work can end a term before the next regular poll, and the election that follows needs the current ranks.
      */
     public TransitionListener rankRefresh(Eligibility eligibility) {
         return (_, _, step, now) -> {
@@ -137,7 +137,6 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         inbox.accept(new Event.Tick());
     }
 
-    /** Returns the earliest of the regular or requested poll, an extra poll, and the poll for a handover message. */
     @Override
     public Deadline dueAt() {
         var scheduled = extraPolls.isEmpty()

@@ -73,7 +73,7 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
         return updateAndNotify(connection, release, channel, message);
     }
 
-    /** Returns whether the message was stored in the row. It is not if the row was deleted concurrently. */
+    /** Returns whether the message was stored in the row, which fails if the row was deleted concurrently. */
     boolean publish(Connection connection, String message, String channel) throws SQLException {
         var publish = PUBLISH.with("group_name", group).with("message", message).with("kept", KEPT_NOTIFICATIONS);
         return updateAndNotify(connection, publish, channel, message);
@@ -105,7 +105,7 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
         return PREPARE_ROW.with("group_name", group);
     }
 
-    /** Also shortens a lease that would outlast its own TTL. */
+    /** Like {@link #prepareRow}, but also shortens a lease whose expiry is more than one TTL in the future. */
     private SqlStatement prepareRowAndCapExpiry() {
         return prepareRow().then(CAP_EXPIRY.with("group_name", group).with("ttl_ms", ttl));
     }

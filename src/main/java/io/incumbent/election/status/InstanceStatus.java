@@ -46,7 +46,7 @@ public record InstanceStatus(
         LEADER("Leader"),
         /** The instance is running and eligible, so it can take over. */
         STANDBY("Standby"),
-        /** The instance is eligible and still bids, but keeps failing the check of a store. */
+        /** The instance is eligible and still bids, but its checks of PostgreSQL or Redis keep failing. */
         STORE_ERROR("Store error"),
         /** The instance is running and holds the latest term, but must not act until it has renewed that term. */
         SUSPENDED("Leadership suspended"),

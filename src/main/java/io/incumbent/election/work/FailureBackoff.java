@@ -25,7 +25,7 @@ public final class FailureBackoff {
     /** How many failures are kept for each instance name, which is more than any backoff needs to reach its limit. */
     public static final int MAX_FAILURES = 20;
 
-    /** A failure that no poll has shown to be stored. */
+    /** A failure of the work that no poll has found in PostgreSQL yet. */
     public record Unsaved(FailedRun run, Duration age) {}
 
     private record Entry(FailedRun run, long at) {}
@@ -37,7 +37,7 @@ public final class FailureBackoff {
     private RecentFailures saved = RecentFailures.NONE;
     private long polledAt;
 
-    /** When this instance handed over because it was unhealthy, or empty if it has not since its latest failure. */
+    /** When this instance handed over because it was unhealthy. Each new failure of its work clears the time. */
     private OptionalLong unhealthyHandoverAt = OptionalLong.empty();
 
     public FailureBackoff(Ticker ticker) {

@@ -15,7 +15,6 @@ public interface FailureKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns the name of the enum constant. */
     String name();
 
     /**

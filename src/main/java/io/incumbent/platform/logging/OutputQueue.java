@@ -20,7 +20,7 @@ final class OutputQueue {
 
     private static final int CAPACITY = 2048;
 
-    /** The time limit counts waits of this length, not elapsed time, so a process pause uses up only one wait. */
+    /** The time limit is counted in waits of this length, not in elapsed time, so a process pause costs only one. */
     private static final Duration WAIT_STEP = Duration.ofMillis(50);
 
     private static final AtomicLong DROPPED_COUNT = new AtomicLong();
@@ -52,7 +52,7 @@ final class OutputQueue {
         return DROPPED_COUNT.get();
     }
 
-    /** Starts the thread now instead of at the first write, when the process limit may be exhausted. */
+    /** Starts the thread now, because the OS limit on processes and threads may be exhausted at the first write. */
     void prestart() {
         writer.prestartCoreThread();
     }

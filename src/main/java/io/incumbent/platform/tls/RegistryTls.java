@@ -20,8 +20,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Makes a client follow the files of a {@code quarkus.tls.*} configuration. Quarkus can reload these files, but does
- * not pass the result on to a client that already exists.
+ * Makes a client pick up changes to the certificate and key files of a {@code quarkus.tls.*} configuration. Quarkus can
+ * reload these files, but does not pass the result on to a client that already exists.
  */
 public record RegistryTls(VertxCertificateHolder configuration, Vertx vertx) {
 

@@ -21,7 +21,7 @@ public record JobOptions(
         Optional<Recurrence> expectEvery,
         boolean stdin) {
 
-    /** Allows for cron being late on some hosts, but excludes the previous run, which is at least a minute earlier. */
+    /** Long enough for cron to be late on some hosts, but shorter than the minute or more between two cron runs. */
     public static final Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
 
     /** Returns an error if the retention could delete a run while another invocation must still find it. */

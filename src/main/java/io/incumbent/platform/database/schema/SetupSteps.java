@@ -159,8 +159,8 @@ record SetupSteps(
         boolean isInstance = runMode != RunMode.MIGRATE;
         var location = SchemaLocation.read(connection, config);
         status.setSchema(location.schema());
-        // Older installations may share a group name, each with its own Redis server. To keep them working, the name is
-        // checked only if one of these newer settings is used.
+        // Older installations may use the same group name in different schemas, each with its own Redis server. To keep
+        // them working, the group is checked only if the newer schema.name or schema.allow-multiple is set.
         if (isInstance && (config.name().isPresent() || config.allowMultiple())) {
             location.requireGroupNotElsewhere(connection, identity.group());
         }

@@ -34,7 +34,7 @@ public class BufferFlusher {
 
     private static final Log LOG = Log.of(BufferFlusher.class);
 
-    /** Request bodies may use an eighth of the heap. The buffer gets half of that, to leave room for others. */
+    /** Request bodies may use an eighth of the heap. The buffer gets half of that, to leave room for new requests. */
     private static final int HEAP_DIVISOR = 16;
 
     private static final Rejection FULL = new Rejection(Reason.BUFFER_FULL, "The outage buffer is full.");
@@ -144,8 +144,8 @@ public class BufferFlusher {
     private void finish(Entry<Request> entry, IntakeResult result) {
         var responder = entry.request().responder();
         responder.complete(result);
-        // Only the first response is sent, which may have been an earlier error. The HTTP layer records the rejections
-        // that it sends, so only an unsent one is recorded here.
+        // A sender receives only the first response, so this result is not sent if an error preceded it. The HTTP layer
+        // records the rejections that it sends, so only an unsent rejection is recorded here.
         boolean sent = responder.response().join().equals(result);
         boolean storedByEarlierAttempt =
                 result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());

@@ -23,7 +23,7 @@ public class RecoveryDelay {
     /** The time that the other instances get to reconnect and to store their buffers. */
     private static final Duration DELAY = Duration.ofSeconds(5);
 
-    /** If a webhook has waited this long, other instances have probably had to wait too. */
+    /** A webhook that has waited this long counts as an outage, because other instances have probably waited too. */
     private static final Duration SLOW_WRITE = Duration.ofSeconds(1);
 
     private final Supplier<Optional<OutageLog.Status>> electionStatus;
@@ -65,7 +65,7 @@ public class RecoveryDelay {
         return end.remaining(ticker.nanos());
     }
 
-    /** The time since recovery is zero during an outage, and negative if a clock was set back. */
+    /** Extends the delay. {@code sinceRecovery} is zero during an outage, and negative if a clock was set back. */
     private synchronized void recordOutage(Duration sinceRecovery) {
         if (!sinceRecovery.isNegative() && sinceRecovery.compareTo(DELAY) < 0) {
             end = end.later(Deadline.after(DELAY.minus(sinceRecovery), ticker.nanos()));
