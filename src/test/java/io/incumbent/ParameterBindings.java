@@ -20,6 +20,8 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
@@ -32,13 +34,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParameterBindings {
 
+    private static final Map<String, TreePath> TREES = new ConcurrentHashMap<>();
+
     private final TreePath root;
     private final List<TreePath> binders;
 
     /** @param binders the sources of the classes that bind parameters for other classes */
     ParameterBindings(String source, List<String> binders) {
-        this.root = parse(source);
-        this.binders = binders.stream().map(ParameterBindings::parse).toList();
+        this.root = treeOf(source);
+        this.binders = binders.stream().map(ParameterBindings::treeOf).toList();
+    }
+
+    private static TreePath treeOf(String source) {
+        return TREES.computeIfAbsent(source, ParameterBindings::parse);
     }
 
     private static TreePath parse(String source) {
