@@ -46,6 +46,9 @@ public final class RunOptions {
     private static final Duration MIN_DURATION = Duration.ofMillis(100);
     private static final Duration MAX_DURATION = Duration.ofDays(365);
 
+    /** A limit that only keeps the timeout from overflowing in nanoseconds. */
+    private static final Duration MAX_STOP_TIMEOUT = Duration.ofDays(36_500);
+
     private RunOptions() {}
 
     static List<ArgSpec> all() {
@@ -69,7 +72,7 @@ public final class RunOptions {
                 probe(Kind.LIVENESS, "A Kubernetes probe to use instead of --health-cmd."),
                 probe(Kind.STARTUP, "A Kubernetes probe that replaces the health check until it has passed."),
                 probe(Kind.READINESS, "A Kubernetes probe that must pass once before requests and deliveries begin."),
-                option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration, """
+                duration(STOP_TIMEOUT, Duration.ZERO, MAX_STOP_TIMEOUT, """
                         How long the program has to exit after SIGTERM before it is killed. Default: 10s."""),
                 choice(
                         KILL_MODE,

@@ -138,6 +138,7 @@ class ProgramOptionsTest {
             run --once --stdin --restart a | --stdin cannot be used with --restart
             run --restrat sleep 1       | Unknown option: '--restrat'. Did you mean --restart or --readiness-probe?
             run --stop-timeout=ten a    | '--stop-timeout': 'ten'. Specify a number and a unit, such as 500ms, 10s
+            run --stop-timeout=999999d a | '--stop-timeout': '999999d'. Specify a duration from 0
             run --stop-timeout=-1s a    | '--stop-timeout': '-1s'. Specify a number and a unit, such as 500ms, 10s
             """)
     void reportsUsageErrorWithGuidance(String line, String message) {
