@@ -22,7 +22,7 @@ final class OptionValues {
     private OptionValues() {}
 
     /** Parses a duration. A number without a unit is a number of seconds. */
-    private static Duration duration(String text) {
+    static Duration duration(String text) {
         return parseDuration(text).orElseThrow(() -> invalid(text, "a number and a unit, such as 500ms, 10s or 5m"));
     }
 

@@ -58,6 +58,12 @@ class ProgramOptionsTest {
                         DaemonOptions.DEFAULT));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"99999d", "999999d"})
+    void capsStopTimeoutThatCouldOverflow(String value) {
+        assertThat(options("--stop-timeout=" + value + " true").stopTimeout()).isEqualTo(Duration.ofDays(36_500));
+    }
+
     @Test
     void parsesJobOptions() {
         var options = options("--once --window 2s --timeout=1h --start-deadline 5m --expect-every 1d --stdin"
@@ -138,7 +144,6 @@ class ProgramOptionsTest {
             run --once --stdin --restart a | --stdin cannot be used with --restart
             run --restrat sleep 1       | Unknown option: '--restrat'. Did you mean --restart or --readiness-probe?
             run --stop-timeout=ten a    | '--stop-timeout': 'ten'. Specify a number and a unit, such as 500ms, 10s
-            run --stop-timeout=999999d a | '--stop-timeout': '999999d'. Specify a duration from 0
             run --stop-timeout=-1s a    | '--stop-timeout': '-1s'. Specify a number and a unit, such as 500ms, 10s
             """)
     void reportsUsageErrorWithGuidance(String line, String message) {
