@@ -1,16 +1,24 @@
 package io.incumbent.cli.syntax;
 
+import static io.incumbent.cli.syntax.ArgSpecs.choice;
+import static io.incumbent.cli.syntax.ArgSpecs.choiceBuilder;
+import static io.incumbent.cli.syntax.ArgSpecs.duration;
+import static io.incumbent.cli.syntax.ArgSpecs.file;
+import static io.incumbent.cli.syntax.ArgSpecs.flag;
+import static io.incumbent.cli.syntax.ArgSpecs.integer;
+import static io.incumbent.cli.syntax.ArgSpecs.option;
+import static io.incumbent.cli.syntax.ArgSpecs.positional;
+import static io.incumbent.cli.syntax.ArgSpecs.positionals;
+import static io.incumbent.cli.syntax.ArgSpecs.text;
+import static io.incumbent.cli.syntax.ArgSpecs.time;
+
 import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.election.Term;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Declares the arguments and options of each command. */
 public final class Options {
@@ -245,77 +253,5 @@ public final class Options {
 
     private static OptionSpec cursor() {
         return text(CURSOR, "CURSOR", "Show the next page. The previous page prints the value to use.");
-    }
-
-    private static ArgSpec positional(String label, boolean required, String description) {
-        return positional(0, label, required, description);
-    }
-
-    private static ArgSpec positional(int index, String label, boolean required, String description) {
-        return PositionalParamSpec.builder()
-                .paramLabel(label)
-                .description(description)
-                .type(String.class)
-                .index(String.valueOf(index))
-                .arity(required ? "1" : "0..1")
-                .required(required)
-                .build();
-    }
-
-    static ArgSpec positionals(String label, String description) {
-        return PositionalParamSpec.builder()
-                .paramLabel(label)
-                .hideParamSyntax(true)
-                .description(description)
-                .type(List.class)
-                .auxiliaryTypes(String.class)
-                .index("0..*")
-                .arity("0..*")
-                .build();
-    }
-
-    static OptionSpec flag(String name, String description) {
-        return OptionSpec.builder(name).arity("0").description(description).build();
-    }
-
-    static OptionSpec text(String name, String label, String description) {
-        return option(name, label, String.class, text -> text, description);
-    }
-
-    private static OptionSpec file(String name, String description) {
-        return option(name, "FILE", Path.class, Path::of, description);
-    }
-
-    private static OptionSpec time(String name, String description) {
-        return option(name, "TIME", Instant.class, OptionValues::time, description);
-    }
-
-    static OptionSpec duration(String name, Duration min, Duration max, String description) {
-        return option(name, "DURATION", Duration.class, text -> OptionValues.duration(text, min, max), description);
-    }
-
-    private static OptionSpec integer(String name, String label, int min, int max, String description) {
-        return option(name, label, Integer.class, text -> (int) OptionValues.integer(text, min, max), description);
-    }
-
-    static OptionSpec choice(String name, String label, String description, List<String> choices) {
-        return choiceBuilder(name, label, description, choices).build();
-    }
-
-    private static OptionSpec.Builder choiceBuilder(
-            String name, String label, String description, List<String> choices) {
-        return builder(name, label, String.class, text -> OptionValues.choice(text, choices))
-                .completionCandidates(choices)
-                .description(description + ": " + OptionValues.list(choices) + ".");
-    }
-
-    static <T> OptionSpec option(
-            String name, String label, Class<T> type, ITypeConverter<T> converter, String description) {
-        return builder(name, label, type, converter).description(description).build();
-    }
-
-    private static <T> OptionSpec.Builder builder(
-            String name, String label, Class<T> type, ITypeConverter<T> converter) {
-        return OptionSpec.builder(name).paramLabel(label).type(type).converters(converter);
     }
 }

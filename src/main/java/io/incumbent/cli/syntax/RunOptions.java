@@ -1,10 +1,10 @@
 package io.incumbent.cli.syntax;
 
-import static io.incumbent.cli.syntax.Options.choice;
-import static io.incumbent.cli.syntax.Options.duration;
-import static io.incumbent.cli.syntax.Options.flag;
-import static io.incumbent.cli.syntax.Options.option;
-import static io.incumbent.cli.syntax.Options.positionals;
+import static io.incumbent.cli.syntax.ArgSpecs.choice;
+import static io.incumbent.cli.syntax.ArgSpecs.duration;
+import static io.incumbent.cli.syntax.ArgSpecs.flag;
+import static io.incumbent.cli.syntax.ArgSpecs.option;
+import static io.incumbent.cli.syntax.ArgSpecs.positionals;
 
 import io.incumbent.platform.probe.ContainerProbe;
 import io.incumbent.platform.probe.Probe.Kind;
@@ -66,7 +66,7 @@ public final class RunOptions {
                         "MEANING",
                         "What it means when the program exits with code 0 without being told to stop",
                         List.of("failure", "expected")),
-                Options.text(HEALTH_CMD, "COMMAND", """
+                ArgSpecs.text(HEALTH_CMD, "COMMAND", """
                         A shell command that exits with code 0 if the running program is healthy. It takes precedence \
                         over incumbent.application.health-url."""),
                 probe(Kind.LIVENESS, "A Kubernetes probe to use instead of --health-cmd."),
@@ -113,7 +113,7 @@ public final class RunOptions {
     }
 
     private static ArgSpec probe(Kind kind, String description) {
-        return Options.text(ContainerProbe.optionName(kind), "JSON", description);
+        return ArgSpecs.text(ContainerProbe.optionName(kind), "JSON", description);
     }
 
     public static ProgramOptions read(Invocation invocation) {
