@@ -58,7 +58,7 @@ final class ClaimsInProgress {
     private Deadline nextExtensionCheck;
     private volatile boolean isPaused;
 
-    /** A delivery that the handler has not finished. The task stays in {@link #tasks} until its outcome is saved. */
+    /** A delivery that the handler has not finished. Its task stays in {@link #tasks} until the outcome is recorded. */
     private record ActiveDelivery(DeliveryTask task, CompletionStage<Outcome> outcome) {}
 
     /** @param onScheduleChanged called when outcomes have been recorded, or are waiting for a claim to record them */
