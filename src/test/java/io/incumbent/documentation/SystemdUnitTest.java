@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the systemd units. */
 class SystemdUnitTest {
 
-    private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=.* run (.*)$");
+    private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=.* run \\$RUN_OPTIONS (.*)$");
     private static final Pattern STOP_TIMEOUT = Pattern.compile("(?m)^TimeoutStopSec=(\\d+)$");
 
     private final String unit = Project.read(Path.of("deploy/systemd/incumbent-run@.service"));
