@@ -95,6 +95,8 @@ test-platforms: $(BUILT) ## Test other versions of the stores and proxies, and F
 	@scripts/test-platforms
 test-images: require-image-tools $(BUILT) ## Test the Dockerfiles and Compose files with Podman, as root
 	@scripts/test images
+test-guides: $(BUILT) ## Follow the guides on systemd hosts in Podman containers, as root. BINARY=path
+	@scripts/test guides
 test-chart: require-helm $(BUILT) ## Test the Helm chart without a cluster. HELM=path
 	@scripts/test chart
 test-kube: require-cluster $(BUILT) ## Test the chart on the cluster in KUBECONFIG. INCUMBENT_NATIVE_IMAGE= EXAMPLE_IMAGE= ROUNDS=1
@@ -128,11 +130,11 @@ lint: ## Lint the shell scripts, the workflows, the web UI, and the Python and G
 	@scripts/lint
 web: ## Rebuild the web UI from src/main/web. The result is committed, so that other builds need no Node.js
 	@cd src/main/web && npm ci --silent && npm run --silent build
-config-docs: chart-docs ## Regenerate the key list, docs/configuration.md and the chart's schema from the settings
+config-docs: chart-docs ## Regenerate the key list, the configuration reference and the chart's schema
 	@exec scripts/run-class io.incumbent.documentation.ConfigDocs
 chart-docs: $(BUILT) ## Regenerate the chart's schema, its provider list, and its alerts and dashboard
 	@exec scripts/run-class io.incumbent.chart.ChartDocuments
-cli-docs: $(BUILT) ## Regenerate docs/cli.md from the help text of the commands
+cli-docs: $(BUILT) ## Regenerate docs/reference/cli.md from the help text of the commands
 	@exec scripts/run-class io.incumbent.cli.syntax.CliReference
 schema-scripts: $(BUILT) ## Regenerate the lists of tables in the SQL scripts from the migrations and grants.sql
 	@exec scripts/run-class io.incumbent.platform.database.schema.SchemaScripts

@@ -21,9 +21,9 @@ services:
   incumbent:
     image: ${IMAGE:-incumbent:jvm} # Built by "make image".
     environment:
-      INCUMBENT_DATABASE_URL: ${INCUMBENT_DATABASE_URL:?export this variable as described in docs/installation.md}
-      INCUMBENT_DATABASE_PASSWORD: ${INCUMBENT_DATABASE_PASSWORD:?export this variable as described in docs/installation.md}
-      INCUMBENT_REDIS_HOSTS: ${INCUMBENT_REDIS_HOSTS:?export this variable as described in docs/installation.md}
+      INCUMBENT_DATABASE_URL: ${INCUMBENT_DATABASE_URL:?export it; see docs/operations/installation.md}
+      INCUMBENT_DATABASE_PASSWORD: ${INCUMBENT_DATABASE_PASSWORD:?export it; see docs/operations/installation.md}
+      INCUMBENT_REDIS_HOSTS: ${INCUMBENT_REDIS_HOSTS:?export it; see docs/operations/installation.md}
       INCUMBENT_DISPATCH_URL: http://localhost:${APPLICATION_PORT:-3000}/
       # An instance is eligible for election only while its application is healthy.
       INCUMBENT_APPLICATION_HEALTH_URL: http://localhost:${APPLICATION_PORT:-3000}/

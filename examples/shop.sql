@@ -1,6 +1,6 @@
 -- Creates the table that service.js and Scheduler.java use, and a role that can write to it in fenced transactions.
 -- Run this script as an administrator in the `incumbent` database, after an instance has created its own tables there.
--- See docs/fencing.md for why each privilege is needed.
+-- See docs/concepts/fencing.md for why each privilege is needed.
 CREATE ROLE shop LOGIN PASSWORD 'secret';
 GRANT CONNECT ON DATABASE incumbent TO shop;
 GRANT USAGE ON SCHEMA incumbent TO shop;

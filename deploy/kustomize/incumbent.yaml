@@ -1,4 +1,5 @@
-# Runs one container's command only on the leader. Adjust the marked lines; see docs/kubernetes-applications.md.
+# Runs one container's command only on the leader. Adjust the marked lines; see
+# docs/reference/kubernetes-applications.md.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: orders} # Your Deployment

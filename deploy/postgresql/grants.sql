@@ -25,7 +25,7 @@ BEGIN
     END IF;
 
     -- DELETE is needed to remove rows whose retention period has passed. incumbent_fence is for applications that
-    -- fence their own tables using this role. For other roles, see docs/fencing.md. PUBLIC can already execute
+    -- fence their own tables using this role. For other roles, see docs/concepts/fencing.md. PUBLIC can already execute
     -- incumbent_timeline, unless you have revoked that.
     FOREACH privilege IN ARRAY ARRAY[
         'SELECT, INSERT, UPDATE ON %I.leadership',

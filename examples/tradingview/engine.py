@@ -1,4 +1,4 @@
-"""Receives TradingView alerts from Incumbent, and turns each one into an order. See docs/tradingview.md.
+"""Receives TradingView alerts from Incumbent, and turns each one into an order. See docs/webhooks/tradingview.md.
 
 Usage: DATABASE_URL=postgresql://... python3 engine.py PORT BROKER_URL
 """

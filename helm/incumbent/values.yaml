@@ -5,7 +5,7 @@ enabled: true
 
 deployment:
   # Creates a Deployment for the instances. Disable it if your application's chart adds Incumbent to its own workload
-  # with the `incumbent.workload` template. See docs/kubernetes-applications.md.
+  # with the `incumbent.workload` template. See docs/reference/kubernetes-applications.md.
   enabled: true
 
 run:
@@ -49,8 +49,8 @@ nameOverride: ""
 fullnameOverride: ""
 
 # Incumbent's settings. Each value has the same name as its configuration key, for example `incumbent.election.ttl`. You
-# can set any key in docs/configuration.md here, except secrets, the keys that identify an instance, and the lease
-# store (see `leaseStore`).
+# can set any key in docs/reference/configuration.md here, except secrets, the keys that identify an instance, and the
+# lease store (see `leaseStore`).
 incumbent:
   # How the Service routes to the leader. With `readiness`, only the verified leader is Ready; this needs no RBAC
   # permissions, but the Deployment rollout never completes. With `label`, the leader labels its pod and the Service
@@ -101,7 +101,7 @@ incumbent:
     standby-policy: ""
 
 # Where the leader's lease is stored: `redis` or `postgresql`. With `postgresql`, Incumbent needs no Redis, and the
-# chart ignores all Redis values. Read docs/lease-store.md before you change this value for a running release.
+# chart ignores all Redis values. Read docs/operations/redis.md before you change this value for a running release.
 leaseStore: redis
 # Keeps the bundled Redis, its network rules and the Redis entries in the chart's Secret although `leaseStore` is
 # `postgresql`. Set it while you switch the lease store, because pods that have not been replaced yet still use them.
@@ -400,8 +400,8 @@ prometheusRule:
   runbooks: ""
 
 dashboard:
-  # Creates a ConfigMap with the dashboard described in docs/monitoring.md, for the Grafana dashboard sidecar. One
-  # dashboard covers all releases.
+  # Creates a ConfigMap with the dashboard described in docs/operations/monitoring.md, for the Grafana dashboard
+  # sidecar. One dashboard covers all releases.
   enabled: false
   # Labels that the Grafana sidecar uses to find the ConfigMap.
   labels: {grafana_dashboard: "1"}

@@ -1,8 +1,8 @@
 {{- /* Warnings about a wrapped command, for the release notes. */ -}}
 
-{{- /* The public template for the NOTES.txt of an application's chart; see docs/kubernetes-applications.md. Helm renders
-     a subchart's notes first, so they cannot see the workload. Takes a list: this chart's context, the workload as
-     YAML before Incumbent is added, and any number of manifests with the application's Services. */ -}}
+{{- /* The public template for the NOTES.txt of an application's chart; see docs/reference/kubernetes-applications.md.
+     Helm renders a subchart's notes first, so they cannot see the workload. Takes a list: this chart's context, the
+     workload as YAML before Incumbent is added, and any number of manifests with the application's Services. */ -}}
 {{- define "incumbent.warnings" -}}
 {{- $root := index . 0 -}}
 {{- if and (include "incumbent.runContainer" $root) (index . 1 | fromYaml) -}}

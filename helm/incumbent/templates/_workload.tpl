@@ -10,7 +10,7 @@
 {{- include "incumbent.embedded" . }}{{ include "incumbent.runContainer" . -}}
 {{- end -}}
 
-{{- /* The public template for an application's chart; see docs/kubernetes-applications.md. Takes a list: this chart's
+{{- /* The public template for an application's chart; see docs/guides/kubernetes-image.md. Takes a list: this chart's
      context (.Subcharts.incumbent) and the workload as YAML. Renders the workload and its RoleBinding. */ -}}
 {{- define "incumbent.workload" -}}
 {{- include "incumbent.checkWorkloadArguments" . -}}

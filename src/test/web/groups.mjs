@@ -1,5 +1,5 @@
 // Tests the observer's page in a browser. The arguments are the observer's URL, a viewer's token, and the names of the
-// failed, the overdue and the crash-looping group. With SHOTS=directory, it also saves groups.png for docs/.
+// failed, the overdue and the crash-looping group. With SHOTS=directory, it also saves groups.png for docs/images.
 import assert from "node:assert/strict";
 import {
   browser,

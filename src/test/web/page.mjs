@@ -1,6 +1,6 @@
 // Tests the web UI in a browser. The arguments are the URL of the test's network fault control, followed by "URL PID"
 // for each of four instances, the leader first. With SHOTS=directory, it saves a screenshot of every UI state, and
-// page.png and page-phone.png for docs/.
+// page.png and page-phone.png for docs/images.
 import assert from "node:assert/strict";
 import {
   browser,

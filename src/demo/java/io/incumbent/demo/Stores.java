@@ -11,8 +11,8 @@ import java.sql.SQLException;
 import java.util.stream.IntStream;
 
 /**
- * Runs empty PostgreSQL and Redis servers on their default ports, set up as described in {@code docs/installation.md},
- * for users who have no servers available.
+ * Runs empty PostgreSQL and Redis servers on their default ports, set up as described in
+ * {@code docs/operations/installation.md}, for users who have no servers available.
  */
 final class Stores {
 

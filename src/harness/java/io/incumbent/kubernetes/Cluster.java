@@ -2,14 +2,12 @@ package io.incumbent.kubernetes;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -25,8 +23,6 @@ public final class Cluster {
 
     /** How often a test repeats its scenario. */
     static final int ROUNDS = Integer.getInteger("incumbent.kube.rounds", 1);
-
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final Optional<String> tool;
 
@@ -61,12 +57,12 @@ public final class Cluster {
     }
 
     public CommandOutput tryRun(String... command) {
-        return execute(wrapWithTool(List.of(command)), "");
+        return CommandOutput.of(wrapWithTool(List.of(command)), "");
     }
 
     /** Like {@link #tryRun}, but writes {@code input} to the command's standard input. */
     public CommandOutput tryRunWithInput(String input, String... command) {
-        return execute(wrapWithTool(List.of(command)), input);
+        return CommandOutput.of(wrapWithTool(List.of(command)), input);
     }
 
     /** Starts a command that runs until it is destroyed, and redirects its output to the given file. */
@@ -149,17 +145,17 @@ public final class Cluster {
     }
 
     public void disconnect(String node) {
-        execute(List.of(requireTool(), "cut", nodeNumber(node)), "").expectSuccess();
+        CommandOutput.of(List.of(requireTool(), "cut", nodeNumber(node)), "").expectSuccess();
     }
 
     public void reconnect(String node) {
-        execute(List.of(requireTool(), "mend", nodeNumber(node)), "").expectSuccess();
+        CommandOutput.of(List.of(requireTool(), "mend", nodeNumber(node)), "").expectSuccess();
     }
 
     private String runOnNode(String node, String... command) {
         var commandLine = new ArrayList<>(List.of(requireTool(), "node", nodeNumber(node)));
         commandLine.addAll(List.of(command));
-        return execute(commandLine, "").expectSuccess();
+        return CommandOutput.of(commandLine, "").expectSuccess();
     }
 
     private String requireTool() {
@@ -175,35 +171,5 @@ public final class Cluster {
         tool.ifPresent(path -> commandLine.addAll(List.of(path, "exec")));
         commandLine.addAll(command);
         return commandLine;
-    }
-
-    private static CommandOutput execute(List<String> command, String input) {
-        try {
-            var out = Files.createTempFile("incumbent-kube", ".out");
-            var err = Files.createTempFile("incumbent-kube", ".err");
-            try {
-                var process = new ProcessBuilder(command)
-                        .redirectOutput(out.toFile())
-                        .redirectError(err.toFile())
-                        .start();
-                try (var stdin = process.outputWriter()) {
-                    stdin.write(input);
-                }
-                if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                    process.destroyForcibly();
-                    throw new AssertionError("timed out after " + TIMEOUT + ": " + String.join(" ", command));
-                }
-                return new CommandOutput(
-                        String.join(" ", command), process.exitValue(), Files.readString(out), Files.readString(err));
-            } finally {
-                Files.deleteIfExists(out);
-                Files.deleteIfExists(err);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
     }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * Runs HAProxy in the cluster, in front of the Helm release's Service. It uses the configuration from compose.yaml,
- * with the Kubernetes {@code server} directive from docs/load-balancers.md.
+ * with the Kubernetes {@code server} directive from docs/webhooks/load-balancers.md.
  */
 final class HaproxyPod {
 
@@ -17,7 +17,7 @@ final class HaproxyPod {
     static final String NAME = "haproxy";
 
     private static final Path COMPOSE_CONFIG = Path.of("src/main/docker/haproxy.cfg");
-    private static final Path DOCUMENTATION_PAGE = Path.of("docs/load-balancers.md");
+    private static final Path DOCUMENTATION_PAGE = Path.of("docs/webhooks/load-balancers.md");
     private static final Pattern SERVER_LINES = Pattern.compile("( *server instance-\\d+ .*\n)+");
     private static final Pattern KUBERNETES_SERVERS = Pattern.compile("```haproxy\n([^`]*\\.svc\\.[^`]*)```");
 

@@ -23,7 +23,7 @@ public final class TestStores implements AutoCloseable {
     /** The Secret key for the Redis TLS address. It differs from the key that the chart uses by default. */
     static final String REDIS_TLS_KEY = "redis-tls-hosts";
 
-    private static final String PASSWORD = "for-tests";
+    static final String PASSWORD = "for-tests";
 
     private static final String SECURITY_CONTEXT =
             "{runAsNonRoot: true, runAsUser: 999, allowPrivilegeEscalation: false,"
@@ -165,6 +165,11 @@ public final class TestStores implements AutoCloseable {
                 .put("metadata", new JsonObject().put("name", name))
                 .put("stringData", new JsonObject(new HashMap<>(content)))
                 .encode();
+    }
+
+    /** Returns the IP address of the pod {@code postgres} or {@code redis}, for clients without the cluster's DNS. */
+    String address(String pod) {
+        return namespace.pod(pod).ip();
     }
 
     private String host(String service) {

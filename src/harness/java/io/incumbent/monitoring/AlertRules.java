@@ -56,7 +56,7 @@ public final class AlertRules {
      * Returns the rules with every duration divided by {@code factor}, for tests that cannot wait for hours. The scrape
      * and evaluation intervals must be shortened by the same factor.
      */
-    static String accelerated(int factor) {
+    public static String accelerated(int factor) {
         try {
             return DURATION.matcher(Files.readString(FILE))
                     .replaceAll(match -> scaleDuration(match.group(1), match.group(2), factor));

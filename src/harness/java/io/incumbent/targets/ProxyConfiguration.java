@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 final class ProxyConfiguration {
 
     private static final Path COMPOSE_CONFIG = Path.of("src/main/docker/haproxy.cfg");
-    private static final Path DOCUMENTATION_PAGE = Path.of("docs/load-balancers.md");
-    private static final Path RECIPE_PAGE = Path.of("docs/tradingview.md");
+    private static final Path DOCUMENTATION_PAGE = Path.of("docs/webhooks/load-balancers.md");
+    private static final Path RECIPE_PAGE = Path.of("docs/webhooks/tradingview.md");
     private static final Pattern NGINX_BLOCK = Pattern.compile("```nginx\n(.*?)```", Pattern.DOTALL);
     private static final Pattern HAPROXY_ROUTE_TO_ALL_BLOCK =
             Pattern.compile("```haproxy\n(frontend clients\n.*?)```", Pattern.DOTALL);
@@ -139,7 +139,7 @@ final class ProxyConfiguration {
                 text, n -> "server instance-%d 127.0.0.1:%d".formatted(n, instances.get(n)), instances.size());
     }
 
-    /** Returns the nginx configuration from docs/load-balancers.md, pointed at the given instances. */
+    /** Returns the nginx configuration from docs/webhooks/load-balancers.md, pointed at the given instances. */
     static String nginxForInstances(int port, List<Integer> instances) throws IOException {
         var matcher = NGINX_BLOCK.matcher(Files.readString(DOCUMENTATION_PAGE));
         if (!matcher.find()) {

@@ -60,7 +60,7 @@ public final class ReverseProxy implements AutoCloseable {
         return new ReverseProxy(kind, configuration, port);
     }
 
-    /** Starts a proxy in front of Incumbent instances, configured as in docs/load-balancers.md. */
+    /** Starts a proxy in front of Incumbent instances, configured as in docs/webhooks/load-balancers.md. */
     public static ReverseProxy forInstances(Kind kind, List<Integer> instances) throws IOException {
         int port = Ports.free();
         var configuration =

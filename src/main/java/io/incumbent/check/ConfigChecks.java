@@ -20,7 +20,7 @@ public final class ConfigChecks {
     private static final String ENVIRONMENT = "config.environment";
     private static final String FILES = "config.files";
     private static final String SETTINGS = "config.settings";
-    private static final String DEFAULT_FIX = "Correct the setting; see docs/configuration.md.";
+    private static final String DEFAULT_FIX = "Correct the setting; see docs/reference/configuration.md.";
     private static final Pattern OPENTELEMETRY_AGENT = Pattern.compile("-javaagent:\\S*(opentelemetry|otel)");
     private static final Pattern AGENT_DISABLED =
             Pattern.compile("(?i)otel.(javaagent|instrumentation.common.default).enabled=false");

@@ -44,7 +44,7 @@ final class LocalChecks {
                         name,
                         "The settings are complete. Access to the Kubernetes API and its permissions are not tested.");
             } catch (ConfigurationException e) {
-                return Result.ofError(name, e, "See docs/kubernetes.md#routing-modes.");
+                return Result.ofError(name, e, "See docs/operations/kubernetes.md#routing-modes.");
             }
         });
     }

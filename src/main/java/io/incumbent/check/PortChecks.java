@@ -89,7 +89,8 @@ public class PortChecks {
     }
 
     private static Check invalidTls(String name, ConfigurationException error) {
-        return new SingleCheck(name, () -> Result.ofError(name, error, "Correct the setting; see docs/security.md."));
+        return new SingleCheck(
+                name, () -> Result.ofError(name, error, "Correct the setting; see docs/operations/security.md."));
     }
 
     private Result tryBind(Endpoint endpoint) {

@@ -18,7 +18,7 @@ public record Result(String name, Status status, String message, Optional<String
     private static final Pattern START_OF_FIELDS = Pattern.compile("(?<=\\.) (?=[\\w-]+=)");
 
     private static final Pattern END_OF_SENTENCE = Pattern.compile("(?<=\\.) (?=[A-Z])");
-    private static final String DEFAULT_FIX = "See docs/production-checklist.md.";
+    private static final String DEFAULT_FIX = "See docs/operations/production-checklist.md.";
 
     public enum Status {
         OK,

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The output of {@code helm create orders}, changed as the guide for applications describes. */
 public record ApplicationChart(Path directory) {
@@ -28,25 +29,33 @@ public record ApplicationChart(Path directory) {
 
     /** Follows the guide for a session, with {@code applicationService} in place of the chart's Service. */
     public void followGuide() throws IOException {
-        followGuide("session.yaml");
+        attachSession();
         addValues(guideBlock("# leader-service.yaml"));
         addValues("incumbent: {ports: {proxyName: ''}}");
         Files.delete(directory.resolve(SERVICE));
         edit(NOTES, text -> text.replace("(include (print .Template.BasePath \"/service.yaml\") .)", ""));
     }
 
-    /** Edits the generated chart, and saves the guide's values with {@code run.yaml} or {@code session.yaml}. */
-    public void followGuide(String secondFile) throws IOException {
-        var dependency = guideBlock("# Chart.yaml");
-        var wrapper = guideBlock("# " + DEPLOYMENT);
-        edit("Chart.yaml", text -> text + dependency);
-        edit(DEPLOYMENT, text -> wrapper.replace("# ... your template, unchanged ...", text));
-        var service = guideBlock("# " + SERVICE);
+    /** Edits the generated chart and saves the guide's values, which wrap the command. */
+    public void wrapCommand() throws IOException {
+        addIncumbent(guideBlock("# Chart.yaml"), guideBlock("# " + DEPLOYMENT), guideBlock("# " + SERVICE));
         var notes = guideBlock("{{ include \"incumbent.warnings");
-        edit(SERVICE, text -> text.replace("  selector:\n", service.replaceFirst("(?s).*\nspec:\n", "")));
         edit(NOTES, text -> text + notes);
         Files.writeString(guideValues(), guideBlock("# values.yaml"));
-        addValues(guideBlock("# " + secondFile));
+    }
+
+    /** Like {@link #wrapCommand}, but replaces the {@code run} value with a session, as the reference describes. */
+    void attachSession() throws IOException {
+        wrapCommand();
+        edit("guide.yaml", text -> text.replaceFirst("  run: .*\n", ""));
+        addValues(guideBlock("# session.yaml"));
+    }
+
+    /** Applies the guide's three edits. */
+    public void addIncumbent(String dependency, String wrapper, String service) throws IOException {
+        edit("Chart.yaml", text -> text + dependency);
+        edit(DEPLOYMENT, text -> wrapper.replace("# ... your template, unchanged ...", text));
+        edit(SERVICE, text -> text.replace("  selector:\n", service.replaceFirst("(?s).*\nspec:\n", "")));
     }
 
     /** Merges YAML into the saved values. Lists are concatenated. */
@@ -59,9 +68,14 @@ public record ApplicationChart(Path directory) {
         return directory.resolve("guide.yaml");
     }
 
-    /** Returns the code block of the guide that starts with the given text. */
+    /** Returns the code block of the guide or its reference page that starts with the given text. */
     public static String guideBlock(String start) throws IOException {
-        return Document.read(Path.of("docs/kubernetes-applications.md")).blockStartingWith(start);
+        return Stream.of("docs/guides/kubernetes-image.md", "docs/reference/kubernetes-applications.md")
+                .flatMap(page -> Document.read(Path.of(page)).blocks().stream())
+                .map(Document.Block::text)
+                .filter(block -> block.startsWith(start))
+                .findFirst()
+                .orElseThrow();
     }
 
     void edit(String file, UnaryOperator<String> change) throws IOException {

@@ -402,7 +402,7 @@ class ChartOptionsTest {
     @Test
     void acceptsEvaluationCommandFromManual() throws Exception {
         var install = "helm install incumbent helm/incumbent ";
-        var commands = Document.read(Path.of("docs/kubernetes.md"))
+        var commands = Document.read(Path.of("docs/operations/kubernetes.md"))
                 .text()
                 .replaceAll(" *\\\\\n *", " ")
                 .lines()
@@ -417,7 +417,7 @@ class ChartOptionsTest {
     @Test
     void acceptsValuesExamplesFromManual(@TempDir Path directory) throws Exception {
         var examples = new ArrayList<JsonNode>();
-        for (var block : Document.read(Path.of("docs/kubernetes.md")).blocks()) {
+        for (var block : Document.read(Path.of("docs/operations/kubernetes.md")).blocks()) {
             if (block.text().matches("(?s)# [a-z-]+\\.yaml\n.*")) {
                 examples.add(YAML.readTree(block.text()));
             }

@@ -7,7 +7,6 @@ import static io.incumbent.chart.Manifests.toStringMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.incumbent.documentation.Document;
 import io.incumbent.stores.NeedsServers;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -28,7 +27,7 @@ class ChartRunTest {
     @BeforeEach
     void createChart(@TempDir Path directory) throws Exception {
         chart = ApplicationChart.create(directory);
-        chart.followGuide("run.yaml");
+        chart.wrapCommand();
     }
 
     private static JsonNode pod(Manifests manifests) {
@@ -135,15 +134,6 @@ class ChartRunTest {
 
         assertThat(chart.render().named("StatefulSet", "demo-orders").at("/spec/template/spec"))
                 .isEqualTo(expected);
-    }
-
-    @Test
-    void readmeValuesRenderSameReleaseAsGuide() throws Exception {
-        var expected = chart.render();
-        var values = Document.read(Path.of("README.md")).blockStartingWith("incumbent:");
-        chart.edit("guide.yaml", text -> text.substring(0, text.indexOf("\nincumbent:") + 1) + values);
-
-        assertThat(chart.render()).isEqualTo(expected);
     }
 
     @Test

@@ -29,7 +29,7 @@ class ChartWarningsTest {
     @BeforeEach
     void createChart() throws Exception {
         chart = ApplicationChart.create(directory);
-        chart.followGuide("run.yaml");
+        chart.wrapCommand();
     }
 
     @Test

@@ -53,8 +53,7 @@ class ChartWorkloadTest {
         var added = Stream.of(
                         guideBlock("# Chart.yaml"),
                         guideBlock("# " + DEPLOYMENT),
-                        values.substring(values.indexOf("\nincumbent:")),
-                        guideBlock("# run.yaml").replace("incumbent:", ""))
+                        values.substring(values.indexOf("\nincumbent:")))
                 .flatMap(String::lines)
                 .filter(line -> !line.isBlank() && !line.startsWith("#"));
         var manifests = chart.render();
@@ -149,7 +148,7 @@ class ChartWorkloadTest {
     @Test
     void sidecarGivesItsPortNameToProxyOnlyOnRequest(@TempDir Path directory) throws Exception {
         var ownService = ApplicationChart.create(directory);
-        ownService.followGuide("session.yaml");
+        ownService.attachSession();
 
         var moved = pod(ownService.render());
         var kept = pod(ownService.render("incumbent.ports.proxyName="));

@@ -70,7 +70,12 @@ class CommandsTest {
     void topLevelHelpGroupsCommandsAndNamesEssentials(String argument) {
         assertThat(run(Map.of(), argument)).hasValue(0);
         assertThat(output())
-                .contains("Manage the election:", "INCUMBENT_DATABASE_URL", "8080", "9000", "docs/configuration.md");
+                .contains(
+                        "Manage the election:",
+                        "INCUMBENT_DATABASE_URL",
+                        "8080",
+                        "9000",
+                        "docs/reference/configuration.md");
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class ConfigDocs {
 
     static final Path KEY_LIST = Path.of("src/main/resources/config-keys.properties");
-    static final Path REFERENCE = Path.of("docs/configuration.md");
+    static final Path REFERENCE = Path.of("docs/reference/configuration.md");
 
     private static final String KEY_LIST_HEADER = """
             # Generated from the @ConfigMapping interfaces by `make config-docs`. Do not edit.

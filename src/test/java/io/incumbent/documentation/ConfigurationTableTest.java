@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Verifies that the configuration reference matches the configuration interfaces. */
 class ConfigurationTableTest {
 
-    private static final Path DOCUMENT = Path.of("docs/configuration.md");
-    private static final Path UPGRADE_GUIDE = Path.of("docs/upgrading.md");
+    private static final Path DOCUMENT = Path.of("docs/reference/configuration.md");
+    private static final Path UPGRADE_GUIDE = Path.of("docs/reference/earlier-builds.md");
     private static final Pattern RENAMED_ROW =
             Pattern.compile("\\| `(incumbent\\.[a-z.-]+)` \\| `(incumbent\\.[a-z.-]+)` \\|");
     private static final Pattern ROW =

@@ -45,9 +45,9 @@ public record Document(Path path, String text) {
                 .collect(Collectors.joining(" | ", "| ", " |"));
     }
 
-    /** Returns the README, the guides for contributors and all pages in {@code docs}. */
+    /** Returns the README, the guides for contributors and all pages below {@code docs}. */
     public static List<Document> all() {
-        try (var files = Files.list(Path.of("docs"))) {
+        try (var files = Files.walk(Path.of("docs"))) {
             var docs = files.filter(file -> file.toString().endsWith(".md")).sorted();
             return Stream.concat(
                             Stream.of("README.md", "CONTRIBUTING.md", "ARCHITECTURE.md")

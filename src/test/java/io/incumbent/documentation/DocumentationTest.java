@@ -55,7 +55,7 @@ class DocumentationTest {
         var pages = Document.all().stream()
                 .map(Document::path)
                 .filter(path -> path.startsWith("docs") && !path.equals(index.path()))
-                .map(path -> path.getFileName().toString())
+                .map(path -> Path.of("docs").relativize(path).toString())
                 .toList();
 
         assertThat(index.links()).containsAll(pages);
@@ -75,7 +75,7 @@ class DocumentationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CONTRIBUTING.md", "ARCHITECTURE.md", "docs/testing.md"})
+    @ValueSource(strings = {"CONTRIBUTING.md", "ARCHITECTURE.md", "docs/concepts/testing.md"})
     void classesInContributorGuidesExist(Path guide) {
         assertThat(check.unknownClasses(Document.read(guide))).isEmpty();
     }
@@ -99,21 +99,13 @@ class DocumentationTest {
     @Test
     void problemTypesExist() {
         var names = PROBLEM_TYPE_ROW
-                .matcher(Document.read(Path.of("docs/http.md")).text())
+                .matcher(Document.read(Path.of("docs/reference/http.md")).text())
                 .results()
                 .flatMap(row -> Stream.of(row.group(1).split(",")))
                 .map(name -> name.replace("`", "").strip())
                 .toList();
 
         assertThat(names).hasSizeGreaterThan(10).allMatch(project::hasLiteral);
-    }
-
-    @Test
-    void pythonExampleMatchesItsSourceFile() {
-        assertThat(Document.read(Path.of("docs/sessions.md")).blocks("python"))
-                .singleElement()
-                .satisfies(excerpt ->
-                        assertThat(Project.read(Path.of("examples/session.py"))).containsIgnoringWhitespaces(excerpt));
     }
 
     private static void assertNoViolations(Function<Document, Stream<String>> check) {

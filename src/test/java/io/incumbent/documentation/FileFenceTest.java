@@ -10,7 +10,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the script in {@code docs/fencing.md} that uses a fencing token to replace a file. */
+/** Tests the script in {@code docs/concepts/fencing.md} that uses a fencing token to replace a file. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "The script uses flock")
 class FileFenceTest {
 
@@ -43,7 +43,7 @@ class FileFenceTest {
 
     private int runReplaceScript(String term, String content) throws IOException, InterruptedException {
         write("next", content);
-        var script = Document.read(Path.of("docs/fencing.md"))
+        var script = Document.read(Path.of("docs/concepts/fencing.md"))
                 .blocks("bash")
                 .filter(block -> block.contains("state.term"))
                 .findFirst();

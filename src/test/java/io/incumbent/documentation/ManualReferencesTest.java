@@ -24,7 +24,7 @@ class ManualReferencesTest {
 
     /** A page and an optional anchor, unless they are part of another project's URL. */
     private static final Pattern REFERENCE =
-            Pattern.compile("(?:(?<!\\w/)docs|\\$\\{docs})/([\\w-]+\\.md(?:#[\\w-]+)?)");
+            Pattern.compile("(?:(?<!\\w[/-])docs|\\$\\{docs}|\\$version/docs)/([\\w/-]+\\.md(?:#[\\w-]+)?)");
 
     /** The status and the web UI derive the anchor of a runbook from the name of its alert. */
     private static final Pattern ALERT_NAME = Pattern.compile("\"(Incumbent[A-Z]\\w+)\"");
@@ -33,7 +33,7 @@ class ManualReferencesTest {
     private static final Set<String> BUILD_DIRECTORIES = Set.of("target", "build", "node_modules", "__pycache__");
 
     @ParameterizedTest
-    @ValueSource(strings = {"src/main/java", "src/main/resources", "deploy", "helm", "clients", "examples"})
+    @ValueSource(strings = {"src/main", "src/demo", "src/harness", "deploy", "helm", "clients", "examples", "scripts"})
     void referencedPagesAndSectionsExist(String directory) {
         var index = Document.read(Path.of("docs/README.md"));
 

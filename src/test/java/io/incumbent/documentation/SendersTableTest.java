@@ -14,7 +14,7 @@ class SendersTableTest {
 
     @Test
     void listsEveryProviderWithItsRequiredSettings() {
-        assertThat(Document.read(Path.of("docs/webhook-providers.md")).text()).contains(table());
+        assertThat(Document.read(Path.of("docs/webhooks/providers.md")).text()).contains(table());
     }
 
     static String table() {

@@ -105,7 +105,7 @@ class AdoptionTest {
                 var orders = new Orders(namespace, directory);
                 orders.deploy(TIMER_IMAGE, "--wait", "--set=resources.requests.cpu=100m")
                         .expectSuccess();
-                orders.followGuide("run.yaml");
+                orders.wrapCommand();
                 try (var client = new ApplicationClient(namespace, NAME, "", directory)) {
                     client.awaitResponder(_ -> true);
                     client.takeTraffic("installation");

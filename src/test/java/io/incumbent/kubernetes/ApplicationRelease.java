@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The application in {@code src/test/application}, installed from its own chart as docs/kubernetes-applications.md
- * describes. Only the images, the routing mode and some timings differ from the guide's values.
+ * The application in {@code src/test/application}, installed from its own chart as
+ * docs/reference/kubernetes-applications.md describes. Only the images, the routing mode and some timings differ from
+ * the guide's values.
  */
 final class ApplicationRelease {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the route that docs/load-balancers.md recommends for TradingView on Kubernetes. */
+/** Tests the route that docs/webhooks/load-balancers.md recommends for TradingView on Kubernetes. */
 @NeedsCluster
 @EnabledIfEnvironmentVariable(named = "KUBE_TOOL", matches = ".+")
 @Isolated("HAProxy keeps its documented timeouts, so it drops responses if the instances get no CPU time")

@@ -71,7 +71,7 @@ final class ComparedRelease implements AutoCloseable {
         stores.createSecretsIn(namespace);
         TickRecorder.start(namespace, SAFE_NODE);
         if (wrapped) {
-            orders.followGuide("run.yaml");
+            orders.wrapCommand();
             orders.enableOperatorCommands();
         }
         Files.writeString(directory.resolve("values.yaml"), VALUES);

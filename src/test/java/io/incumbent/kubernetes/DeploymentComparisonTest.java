@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Applies the same events to a plain Deployment and to the guide's setup, at the default timings, and prints the table
- * in docs/benchmarks.md. All four releases meet each event at the same time. It needs three nodes.
+ * in docs/reference/benchmarks.md. All four releases meet each event at the same time. It needs three nodes.
  */
 @NeedsCluster
 @EnabledIfEnvironmentVariable(named = "KUBE_TOOL", matches = ".+")

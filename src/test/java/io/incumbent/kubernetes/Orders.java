@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The example of docs/kubernetes-applications.md: an application whose chart is the output of {@code helm create}. */
+/** The example of docs/guides/kubernetes-image.md: an application whose chart is the output of {@code helm create}. */
 final class Orders {
 
     static final String NAME = "orders";
@@ -55,9 +55,9 @@ final class Orders {
         useDependency();
     }
 
-    /** Adds Incumbent to the chart with the guide's {@code run.yaml} or {@code session.yaml}, and keeps its Service. */
-    void followGuide(String secondFile) throws IOException {
-        chart.followGuide(secondFile);
+    /** Adds Incumbent to the chart with a wrapped command, and keeps its Service. */
+    void wrapCommand() throws IOException {
+        chart.wrapCommand();
         useDependency();
     }
 
@@ -128,7 +128,7 @@ final class Orders {
 
     /** Runs the guide's command for a switchover. */
     void stepDown() throws IOException {
-        var command = ApplicationChart.guideBlock("kubectl exec deployment/orders");
+        var command = ApplicationChart.guideBlock("kubectl exec deployment/orders -- /.incumbent/incumbent step-down");
         namespace.kubectl(command.strip().replaceFirst("^kubectl ", "").split(" "));
     }
 }

@@ -45,7 +45,7 @@ record WrappedProgram(String image, List<String> command, boolean defaultTimings
             """;
 
     void installByChart(Orders orders, Path directory) throws IOException {
-        orders.followGuide("run.yaml");
+        orders.wrapCommand();
         orders.enableOperatorCommands();
         orders.deploy(
                         image,

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Verifies that a scrape of the leader matches {@code docs/metrics.md} and does not depend on either store. */
+/**
+ * Verifies that a scrape of the leader matches {@code docs/reference/metrics.md} and does not depend on either store.
+ */
 @QuarkusTest
 @TestProfile(LeaderProfile.class)
 @Timeout(180)
@@ -72,7 +74,9 @@ class MetricsDocumentTest {
     @Test
     void documentedMetricsMatchScrape() {
         // ObserverTest and ProxyRoutingTest check the remaining sections.
-        var document = Document.read(Path.of("docs/metrics.md")).text().replaceAll("(?s)## (Proxy|Observer).*?## ", "");
+        var document = Document.read(Path.of("docs/reference/metrics.md"))
+                .text()
+                .replaceAll("(?s)## (Proxy|Observer).*?## ", "");
         var documented = new TreeMap<String, Metric>();
         METRIC_ROW
                 .matcher(document)
@@ -89,7 +93,7 @@ class MetricsDocumentTest {
     @Test
     void documentsThirdPartyMetricsByPrefix() {
         var prefixes = PREFIX_ROW
-                .matcher(Document.read(Path.of("docs/metrics.md")).text())
+                .matcher(Document.read(Path.of("docs/reference/metrics.md")).text())
                 .results()
                 .map(row -> row.group(1))
                 .toList();

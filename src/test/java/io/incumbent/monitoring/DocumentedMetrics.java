@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The metrics listed in {@code docs/metrics.md}. Another test compares that page with a running instance. */
+/** The metrics listed in {@code docs/reference/metrics.md}. Another test compares that page with a running instance. */
 final class DocumentedMetrics {
 
     /** The labels that Prometheus, the Prometheus Operator or a multi-cluster collector adds to every series. */
@@ -24,7 +24,7 @@ final class DocumentedMetrics {
     private final Set<String> prefixes;
 
     DocumentedMetrics() {
-        var text = Document.read(Path.of("docs/metrics.md")).text();
+        var text = Document.read(Path.of("docs/reference/metrics.md")).text();
         ROW.matcher(text).results().forEach(row -> series(row.group(1), row.group(2))
                 .forEach(series -> labels.put(series, labels(series, row.group(3)))));
         prefixes =

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the examples that make fenced writes to their own tables, on a database that is prepared as described in
- * docs/fencing.md.
+ * docs/concepts/fencing.md.
  */
 @Tag("programs")
 @NeedsProcesses

@@ -14,7 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Switches a running group from Redis to PostgreSQL and back, as described in {@code docs/lease-store.md}. */
+/** Switches a running group from Redis to PostgreSQL and back, as described in {@code docs/operations/redis.md}. */
 @Timeout(400)
 @NeedsProcesses
 @Extended

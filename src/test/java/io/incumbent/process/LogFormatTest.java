@@ -34,7 +34,7 @@ class LogFormatTest {
     private static final String TRACEPARENT = "00-" + TRACE_ID + "-00f067aa0ba902b7-01";
     private static final String TRACESTATE = "rojo=00f067aa0ba902b7,congo=t61rcWkgMzE";
 
-    /** The line format that docs/monitoring.md#logging describes. */
+    /** The line format that docs/operations/monitoring.md#logging describes. */
     private static final Pattern LOG_LINE =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d,\\d{3} (FATAL|ERROR|WARN |INFO |DEBUG)"
                     + " \\[[\\w.$-]+] \\(.+?\\) \\S.*");

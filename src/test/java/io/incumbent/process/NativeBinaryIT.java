@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 class NativeBinaryIT {
 
-    /** The binary must depend only on the libraries that docs/installation.md lists as prerequisites. */
+    /** The binary must depend only on the libraries that docs/operations/installation.md lists as prerequisites. */
     @Test
     void linksOnlyAgainstGlibcAndZlib() throws Exception {
         var ldd = new ProcessBuilder("ldd", InstanceCluster.PROGRAM.toString()).start();

@@ -21,7 +21,7 @@ final class ObservedGroups implements AutoCloseable {
     static final String FAILED = "billing";
     static final String OVERDUE = "backup";
     static final String CRASHING = "trader";
-    static final Document MANUAL = Document.read(Path.of("docs/monitoring.md"));
+    static final Document MANUAL = Document.read(Path.of("docs/operations/monitoring.md"));
 
     final PostgresServer postgres = PostgresServer.start(Map.of("shared_preload_libraries", "pg_stat_statements"));
     final InstanceCluster cluster;

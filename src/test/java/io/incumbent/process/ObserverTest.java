@@ -129,8 +129,9 @@ class ObserverTest {
     }
 
     private static void checkMetrics(InstanceProcess observer) {
-        var section =
-                Document.read(Path.of("docs/metrics.md")).text().replaceFirst("(?s).*## Observer(.*?)## .*", "$1");
+        var section = Document.read(Path.of("docs/reference/metrics.md"))
+                .text()
+                .replaceFirst("(?s).*## Observer(.*?)## .*", "$1");
         var metrics = scrape(observer);
 
         assertThat(metricNames(metrics)).isEqualTo(metricNames(section));

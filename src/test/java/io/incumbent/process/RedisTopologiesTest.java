@@ -127,11 +127,11 @@ class RedisTopologiesTest {
                 Ports.freeForRedisCluster(), "--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1");
     }
 
-    /** Creates a user with exactly the permissions that docs/lease-store.md lists. */
+    /** Creates a user with exactly the permissions that docs/operations/redis.md lists. */
     private static String createUser(Jedis redis) {
         try {
             var permissions = Pattern.compile("ACL SETUSER <user> (resetkeys .*)")
-                    .matcher(Files.readString(Path.of("docs/lease-store.md")))
+                    .matcher(Files.readString(Path.of("docs/operations/redis.md")))
                     .results()
                     .findFirst()
                     .orElseThrow()

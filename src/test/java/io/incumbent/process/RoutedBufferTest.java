@@ -70,7 +70,7 @@ class RoutedBufferTest {
     })
     void timesOutBeforeTradingView(String page, String section, String directive, int attempts) throws IOException {
         var timeout = Pattern.compile("\n" + section + "[^`]*?" + directive + " (\\d+)ms")
-                .matcher(Files.readString(Path.of("docs", page)));
+                .matcher(Files.readString(Path.of("docs/webhooks", page)));
 
         assertThat(timeout.find()).as("a timeout in milliseconds").isTrue();
         assertThat(attempts * Integer.parseInt(timeout.group(1))).isLessThan(3000);

@@ -74,7 +74,7 @@ final class SecuredGroup implements AutoCloseable {
                     "ALTER ROLE " + name + " RESET default_transaction_read_only",
                     "SET incumbent.role_name = '" + name + "'",
                     grants);
-            var documented = Document.read(Path.of("docs/lease-store.md")).blockStartingWith("ACL SETUSER");
+            var documented = Document.read(Path.of("docs/operations/redis.md")).blockStartingWith("ACL SETUSER");
             acl("on resetpass >" + PASSWORD + " "
                     + documented.replace("ACL SETUSER <user>", "").strip());
             Files.copy(ca.certificate(), caFile, REPLACE_EXISTING);

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs the whole recipe in docs/tradingview.md, from the alert to the broker, while each of its parts fails. */
+/**
+ * Runs the whole recipe in docs/webhooks/tradingview.md, from the alert to the broker, while each of its parts fails.
+ */
 @Tag("programs")
 @Timeout(600)
 @NeedsProcesses

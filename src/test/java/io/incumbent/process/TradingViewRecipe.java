@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 
-/** Reads the code blocks of docs/tradingview.md. */
+/** Reads the code blocks of docs/webhooks/tradingview.md. */
 final class TradingViewRecipe {
     static final String SECRET = "YOUR_RANDOM_SECRET";
 
@@ -49,7 +49,7 @@ final class TradingViewRecipe {
     }
 
     private static String block(String language) throws IOException {
-        return Files.readString(Path.of("docs/tradingview.md"))
+        return Files.readString(Path.of("docs/webhooks/tradingview.md"))
                 .split("```" + language + "\n", 2)[1]
                 .split("```", 2)[0];
     }

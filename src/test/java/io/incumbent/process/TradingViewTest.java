@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs the recipe in docs/tradingview.md on two instances, behind each documented load balancer configuration. */
+/**
+ * Runs the recipe in docs/webhooks/tradingview.md on two instances, behind each documented load balancer configuration.
+ */
 @Tag("programs")
 @Timeout(300)
 @NeedsProcesses

@@ -230,7 +230,7 @@ class UpgradeTest {
             signals.stopTracking(LeadershipStoreFixture.rows(ownerUrl, "SELECT id FROM signals WHERE NOT json"));
             PostgresServer.execute(
                     ownerUrl,
-                    Files.readString(Path.of("docs/upgrading-early-builds.md"))
+                    Files.readString(Path.of("docs/reference/earlier-builds.md"))
                             .replaceFirst("(?s).*?## Rollback to schema version 2.*?```sql(.*?)```.*", "$1"));
         }
 

@@ -204,13 +204,14 @@ class ProxyRoutingTest {
 
         await().until(() -> replica.gauge("open") == 0 && replica.gauge("waiting") == 0);
         for (var meter : replica.metrics.getMeters()) {
-            assertThat(Path.of("docs/metrics.md"))
+            assertThat(Path.of("docs/reference/metrics.md"))
                     .content()
                     .contains(meter.getId().getName().replace('.', '_'));
             assertThat(meter.getId().getTag("group")).isEqualTo("shop");
             Optional.ofNullable(meter.getId().getTag("reason"))
-                    .ifPresent(reason ->
-                            assertThat(Path.of("docs/proxy.md")).content().contains("`" + reason + "`"));
+                    .ifPresent(reason -> assertThat(Path.of("docs/reference/proxy.md"))
+                            .content()
+                            .contains("`" + reason + "`"));
         }
     }
 

@@ -78,7 +78,8 @@ public record GroupList(Instant asOf, List<Entry> groups) {
                     + " schema in its search_path and USAGE on it. After an upgrade, run 'incumbent migrate'.";
         }
         if (failure instanceof DatabaseUnavailableException e && e.isMissingPrivilege()) {
-            return "the role lacks CONNECT on the database or SELECT on a table. See docs/monitoring.md#all-groups.";
+            return "the role lacks CONNECT on the database or SELECT on a table."
+                    + " See docs/operations/monitoring.md#all-groups.";
         }
         return errors.explain(failure).withoutRetry().text();
     }

@@ -71,7 +71,7 @@ final class PoolerChecks {
                             "The pooler sends incumbent_fence to a standby, where it fails.",
                             "In Pgpool-II, add .*incumbent_fence to write_function_list, and turn off load balancing"
                                     + " for this database with database_redirect_preference_list; see"
-                                    + " docs/fencing.md.");
+                                    + " docs/concepts/fencing.md.");
                 }
             }
         }
@@ -80,7 +80,8 @@ final class PoolerChecks {
                         name,
                         "The pooler sends reads to a standby, so queries can return outdated results.",
                         "Connect directly to the primary. In Pgpool-II, you can instead turn off load balancing for"
-                                + " this database with database_redirect_preference_list; see docs/fencing.md.")
+                                + " this database with database_redirect_preference_list;"
+                                + " see docs/concepts/fencing.md.")
                 : Result.ok(name, "All test statements ran on the primary.");
     }
 

@@ -28,7 +28,7 @@ final class ReplicationChecks {
                         NAME,
                         "Replication is asynchronous, so a PostgreSQL failover can lose accepted signals.",
                         "If a standby can be promoted, set synchronous_standby_names. Commits then block while too few"
-                                + " standbys are connected; see docs/disaster-recovery.md.")
+                                + " standbys are connected; see docs/operations/disaster-recovery.md.")
                 : Result.ok(NAME, "No standby is connected.");
     }
 
@@ -69,7 +69,7 @@ final class ReplicationChecks {
                         TIMELINE,
                         problem,
                         "Allow this user to execute pg_current_wal_lsn() and pg_walfile_name(). Otherwise, promote only"
-                                + " a replica that has all commits; see docs/guarantees.md.")
+                                + " a replica that has all commits; see docs/concepts/guarantees.md.")
                 : Result.ok(TIMELINE, problem + " No asynchronous replica is connected.");
     }
 

@@ -44,7 +44,7 @@ public final class CommandTree {
 
             Run 'incumbent help COMMAND' for the options and exit codes of a command.
             For a container health check, use 'incumbent status --quiet'.
-            See docs/configuration.md for all settings and docs/README.md for the manual.""";
+            See docs/reference/configuration.md for all settings and docs/README.md for the manual.""";
 
     private CommandTree() {}
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The exit codes of the commands, and their meanings as the help and {@code docs/cli.md} show them. */
+/** The exit codes of the commands, and their meanings as the help and {@code docs/reference/cli.md} show them. */
 public final class ExitCode {
 
     public static final int SUCCESS = 0;

@@ -134,7 +134,7 @@ public record RoutingSettings(
     private <T> T required(String key, Optional<T> value) {
         return value.orElseThrow(() -> modeRequires(KEY_PREFIX + key
                 + ", but that setting is missing. The Helm chart sets it automatically; see"
-                + " docs/configuration.md"));
+                + " docs/reference/configuration.md"));
     }
 
     private ConfigurationException modeRequires(String requirement) {

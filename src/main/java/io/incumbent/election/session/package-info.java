@@ -1,6 +1,6 @@
 /**
  * Application sessions, which extend the guarantee of a single leader to the work of a running application. The wire
- * protocol is specified in {@code docs/session-protocol.md}.
+ * protocol is specified in {@code docs/reference/session-protocol.md}.
  *
  * <p>Start with {@code SessionMachine}, a pure state machine that makes all decisions. {@code Sessions} connects it to
  * the election, and {@code SessionSocket} to the Unix domain socket. The rules are:

@@ -7,7 +7,10 @@ import io.smallrye.config.WithDefault;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Election settings. See docs/configuration.md for all keys and docs/leader-election.md for the protocol. */
+/**
+ * Election settings. See docs/reference/configuration.md for all keys and docs/concepts/leader-election.md for the
+ * protocol.
+ */
 @ConfigMapping(prefix = "incumbent.election")
 public interface ElectionConfig {
 

@@ -52,7 +52,7 @@ public final class SettingNames {
                 .map(List::of)
                 .orElseGet(() -> keysWithSameEnding(name));
         if (keys.isEmpty() || keys.size() > MAX_SUGGESTIONS) {
-            return "Check the spelling; see docs/configuration.md for all settings.";
+            return "Check the spelling; see docs/reference/configuration.md for all settings.";
         }
         return keys.stream()
                 .map(key -> asVariable ? toVariable(key) : key)

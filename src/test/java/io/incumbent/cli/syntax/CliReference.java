@@ -15,13 +15,13 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Generates the reference sections of {@code docs/cli.md} from the help text. The handwritten introduction is
+ * Generates the reference sections of {@code docs/reference/cli.md} from the help text. The handwritten introduction is
  * preserved. Unlike {@code --help}, the page describes shared options once, and leaves the exit codes and the use of
  * PostgreSQL to its introduction.
  */
 final class CliReference {
 
-    static final Path PAGE = Path.of("docs/cli.md");
+    static final Path PAGE = Path.of("docs/reference/cli.md");
 
     private static final String MARKER =
             "<!-- The rest of this page is generated from the help text. To update it, run: make cli-docs -->";

@@ -231,7 +231,7 @@ class FenceFunctionTest {
                 .isEqualTo(hasTransactionTimeout() ? "25P04" : "25P03"));
     }
 
-    /** Sets the fence timeout with the statement that docs/fencing.md recommends. */
+    /** Sets the fence timeout with the statement that docs/concepts/fencing.md recommends. */
     private static void setFenceTimeout(String timeout) {
         store.execute("ALTER FUNCTION incumbent_fence SET lock_timeout = '" + timeout + "'");
     }

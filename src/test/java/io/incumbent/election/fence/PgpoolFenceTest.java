@@ -141,7 +141,7 @@ class PgpoolFenceTest {
     }
 
     private static String documentedSetting(String name) throws IOException {
-        return Files.readAllLines(Path.of("docs/fencing.md")).stream()
+        return Files.readAllLines(Path.of("docs/concepts/fencing.md")).stream()
                 .filter(line -> line.startsWith(name + " = "))
                 .findFirst()
                 .orElseThrow();

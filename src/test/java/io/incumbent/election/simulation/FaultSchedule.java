@@ -98,7 +98,8 @@ final class FaultSchedule {
         }
         var mode = random.nextBoolean() ? Suspension.COUNTED : Suspension.UNCOUNTED;
         // An instance cannot detect a clock freeze that is shorter than the safety margin, so such a freeze reduces the
-        // margin. This is a known limitation (see docs/guarantees.md), and the simulation injects only longer freezes.
+        // margin. This is a known limitation (see docs/concepts/guarantees.md), and the simulation injects only longer
+        // freezes.
         var minDuration =
                 mode == Suspension.COUNTED ? Duration.ZERO : victim.timing().margin();
         long duration = Math.max(randomDuration(1_000).toNanos(), minDuration.toNanos());

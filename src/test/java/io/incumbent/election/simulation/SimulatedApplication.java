@@ -6,7 +6,9 @@ import java.util.Queue;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated process whose client follows {@code docs/session-protocol.md}, on the machine of its instance. */
+/**
+ * A simulated process whose client follows {@code docs/reference/session-protocol.md}, on the machine of its instance.
+ */
 final class SimulatedApplication {
 
     private static final String IDLE = "IDLE strict";

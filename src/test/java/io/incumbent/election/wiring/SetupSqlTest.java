@@ -160,7 +160,7 @@ class SetupSqlTest {
                 .contains("database 'incumbent'");
     }
 
-    /** Tests the {@code REVOKE} statements that docs/database.md recommends. */
+    /** Tests the {@code REVOKE} statements that docs/operations/postgresql.md recommends. */
     @Test
     void advisoryLocksCanBeRevokedFromOtherRoles() throws IOException, SQLException {
         var lockQuery = "SELECT pg_advisory_lock(1)";
@@ -172,7 +172,7 @@ class SetupSqlTest {
                     var statement = unrelatedUser.createStatement()) {
                 assertThatCode(() -> statement.execute(lockQuery)).doesNotThrowAnyException();
 
-                PostgresServer.execute(shared.url(), sqlFromDocs("database.md", "REVOKE EXECUTE"));
+                PostgresServer.execute(shared.url(), sqlFromDocs("operations/postgresql.md", "REVOKE EXECUTE"));
 
                 assertThatThrownBy(() -> statement.execute(lockQuery))
                         .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
@@ -184,10 +184,11 @@ class SetupSqlTest {
         }
     }
 
-    /** Tests the {@code GRANT} statements that docs/fencing.md recommends. */
+    /** Tests the {@code GRANT} statements that docs/concepts/fencing.md recommends. */
     @Test
     void externalRoleCanOnlyCallFenceFunction() throws IOException, SQLException {
-        PostgresServer.execute(setup.url(), "CREATE ROLE shop LOGIN", sqlFromDocs("fencing.md", "GRANT CONNECT"));
+        PostgresServer.execute(
+                setup.url(), "CREATE ROLE shop LOGIN", sqlFromDocs("concepts/fencing.md", "GRANT CONNECT"));
         execute("INSERT INTO leadership (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at)"
                 + " VALUES ('shop', 7, 'a/1', 'a', 'h', now(), now(), now() + interval '1 h')");
         try (var externalConnection = PostgresServer.connect(setup.urlOf("shop"));

@@ -24,7 +24,7 @@ class LogTest {
     })
     void keepsDocumentedCategories(Class<?> type, String category) {
         assertThat(Log.category(type.getName())).startsWith(category + ".");
-        assertThat(Document.read(Path.of("docs/monitoring.md")).text())
+        assertThat(Document.read(Path.of("docs/operations/monitoring.md")).text())
                 .contains("quarkus.log.category.\"" + category + "\".level");
     }
 

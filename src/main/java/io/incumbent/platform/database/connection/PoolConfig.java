@@ -9,7 +9,8 @@ import org.eclipse.microprofile.config.spi.Converter;
 
 /**
  * Settings for the traffic pool, which serves fenced transactions and queries. The election has its own connections.
- * See "Connection pools" in docs/database.md for the number of connections that all instances need together.
+ * See "Connection pools" in docs/operations/postgresql.md for the number of connections that all instances need
+ * together.
  */
 @ConfigMapping(prefix = "incumbent.pool")
 public interface PoolConfig {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.spi.Converter;
 
-/** Connection settings that all PostgreSQL pools share. See docs/database.md. */
+/** Connection settings that all PostgreSQL pools share. See docs/operations/postgresql.md. */
 @ConfigMapping(prefix = "incumbent.database")
 public interface DatabaseConfig {
 

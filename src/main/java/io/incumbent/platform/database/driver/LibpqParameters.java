@@ -100,7 +100,7 @@ final class LibpqParameters {
         boolean mayAffectTls = name.toLowerCase(Locale.ROOT).matches(".*(ssl|tls).*");
         if (UNSUPPORTED.contains(name) || (!isKnown && mayAffectTls)) {
             throw new IllegalArgumentException("the parameter " + name
-                    + " is not supported. Check its spelling or remove it; see docs/database.md#connection-url");
+                    + " is not supported. Check its spelling or remove it; see docs/reference/database-urls.md");
         }
         if (isKnown) {
             properties.put(name, value);

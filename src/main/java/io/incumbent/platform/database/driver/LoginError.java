@@ -46,7 +46,7 @@ record LoginError(Pattern message, PostgresFailure kind, String advice) {
             of(
                     LoginSettings.INVALID_URL + "|Invalid \\w+ value|could not be instantiated|parameter value must be",
                     URL_REFUSED,
-                    "Correct the URL; see docs/database.md#connection-url"),
+                    "Correct the URL; see docs/reference/database-urls.md"),
             of(
                     "error occurred while setting up the SSL connection",
                     UNREACHABLE,

@@ -6,6 +6,6 @@
  * <p>Start with {@code LockInspector}, which {@code LockWatch} in {@code election.postgres} runs on every instance. It
  * reads the {@code LockHolders}, which it recognizes only by their locks, and {@code StallTracker} decides which of
  * them have exceeded their {@code StallLimits}. To the client, a terminated transaction is a lost connection, which the
- * protocol must tolerate anyway. See "Lost hosts" in docs/database.md.
+ * protocol must tolerate anyway. See "Lost hosts" in docs/operations/postgresql.md.
  */
 package io.incumbent.platform.database.locks;

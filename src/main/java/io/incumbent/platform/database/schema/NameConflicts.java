@@ -40,7 +40,8 @@ final class NameConflicts {
                 .query(connection, row -> row.getString(1));
         if (!conflicts.isEmpty()) {
             var fix = location.installed()
-                    ? "Rename those objects, or move Incumbent's tables to a dedicated schema (see docs/database.md)."
+                    ? "Rename those objects, or move Incumbent's tables to a dedicated schema"
+                            + " (see docs/operations/postgresql.md)."
                     : "Set incumbent.schema.name to a dedicated schema, such as incumbent, or rename those objects.";
             throw new SetupException(
                     Diagnosis.of("cannot migrate, because other objects have names that Incumbent needs.", fix)

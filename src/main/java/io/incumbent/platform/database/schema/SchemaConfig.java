@@ -7,7 +7,7 @@ import io.smallrye.config.WithDefault;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Settings for schema migrations. See docs/database.md. */
+/** Settings for schema migrations. See docs/operations/postgresql.md. */
 @ConfigMapping(prefix = "incumbent.schema")
 public interface SchemaConfig {
 

@@ -59,8 +59,8 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
                             "Incumbent is already installed in another schema of this database.",
                             "New tables would restart the terms and leave the stored signals undelivered. Set"
                                     + " incumbent.schema.name to the existing schema, or move its tables (see"
-                                    + " docs/database.md). For an independent installation with other election groups,"
-                                    + " set incumbent.schema.allow-multiple=true.")
+                                    + " docs/operations/postgresql.md). For an independent installation with other"
+                                    + " election groups, set incumbent.schema.allow-multiple=true.")
                     .with("schema", schema)
                     .with("existing", others.getFirst().schema()));
         }

@@ -1,6 +1,6 @@
 /**
  * Keeps blocked statements from using up the server's connections. A client that times out closes its connection, but a
  * waiting backend does not notice that. {@code TransactionTimeouts} ends waits for locks, and {@code ReplicationWaits}
- * limits the number of waiting commits. See "Blocked statements" in docs/database.md.
+ * limits the number of waiting commits. See "Blocked statements" in docs/operations/postgresql.md.
  */
 package io.incumbent.platform.database.waits;

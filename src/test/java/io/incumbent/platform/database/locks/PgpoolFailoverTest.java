@@ -68,7 +68,7 @@ class PgpoolFailoverTest {
 
     @Test
     void terminatesHolderWithDocumentedSettings() throws Exception {
-        var settings = Files.readAllLines(Path.of("docs/database.md")).stream()
+        var settings = Files.readAllLines(Path.of("docs/operations/postgresql.md")).stream()
                 .filter(line -> line.startsWith("failover_on_"))
                 .toArray(String[]::new);
         assertThat(settings).hasSize(2);

@@ -232,7 +232,7 @@ class SharedDatabaseTest {
     }
 
     private static String observerGrants() {
-        return Document.read(Path.of("docs/monitoring.md")).blockStartingWith("GRANT SELECT");
+        return Document.read(Path.of("docs/operations/monitoring.md")).blockStartingWith("GRANT SELECT");
     }
 
     /** Returns the warning of {@code incumbent check}. */

@@ -1,6 +1,6 @@
 /**
  * The Java client for application sessions. Start with {@link io.incumbent.client.Session}. The wire protocol and the
- * rules that this client follows are specified in {@code docs/session-protocol.md}.
+ * rules that this client follows are specified in {@code docs/reference/session-protocol.md}.
  *
  * <h2>Implementation notes</h2>
  *
