@@ -97,7 +97,7 @@ final class Instructions {
                 "kill -9 " + pid,
                 singleInstance
                         ? "Kill the leader. It restarts and becomes the leader again when its old lease expires:"
-                        : "Kill the leader. A standby takes over within %s:".formatted(seconds(maxFailover)));
+                        : "Kill the leader. There is a new leader within %s:".formatted(seconds(maxFailover)));
         printCommand(
                 "kill " + pid,
                 singleInstance
