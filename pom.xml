@@ -69,6 +69,7 @@
     <test.tags/>
     <test.tags.excluded>
       extended | programs | images | helm | kube | browser | upgrades | smoke | packages | socket-io | patroni
+      | guides
     </test.tags.excluded>
 
     <!-- Configured here because a junit-platform.properties file would shadow the one that Quarkus provides. The

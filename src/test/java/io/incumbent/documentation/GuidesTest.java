@@ -1,0 +1,190 @@
+package io.incumbent.documentation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.incumbent.monitoring.AlertRules;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * Runs the code blocks of each guide on hosts with systemd, from the archive to the mail about an alert. Only the
+ * passwords and the durations in the alerting rules differ from what a reader has. {@code KubernetesGuideTest} covers
+ * the fifth guide.
+ */
+@Tag("guides")
+@Execution(ExecutionMode.CONCURRENT)
+@Timeout(900)
+class GuidesTest {
+
+    private static final String[] REPLICAS = {"host-1", "host-2"};
+    private static final String MONITOR = "host-3";
+    private static final String[] ALL = {"host-1", "host-2", MONITOR};
+    private static final int ALERT_SPEEDUP = 10;
+
+    @AutoClose
+    private final GuideHosts hosts = new GuideHosts();
+
+    private Guide guide;
+
+    @AfterEach
+    void everyBlockHasRun() {
+        guide.assertFinished();
+    }
+
+    @Test
+    void daemon() {
+        install("daemon.md", ALL);
+        hosts.run(guide.next("systemctl enable --now incumbent-run@bot"), REPLICAS);
+        awaitOutput("incumbent status", MONITOR);
+        hosts.run(guide.next("incumbent-observe"), MONITOR);
+        startMonitoring();
+
+        var program = "pgrep --uid bot --list-full --full '^python3 -m http.server'";
+        var leader = awaitReplicaThatPrints(program, "3000");
+        assertThat(hosts.output(program, other(leader))).isEmpty();
+        assertThat(hosts.output("journalctl -u incumbent-run@bot", leader))
+                .as("the requests of the health command in RUN_OPTIONS")
+                .contains("GET / ");
+        kill(leader, "IncumbentNoTakeover");
+        await().until(() -> hosts.output(program, other(leader)), output -> output.contains("3000"));
+        assertThat(hosts.output(program, leader)).isEmpty();
+        awaitOutput("incumbent history", MONITOR);
+        awaitMail("IncumbentNoTakeover");
+
+        hosts.run(guide.next("systemctl start"), leader);
+        awaitStandby("incumbent status --config /etc/incumbent.env --group bot");
+    }
+
+    @Test
+    void cronJob() {
+        install("cron-job.md", ALL);
+        hosts.run(guide.next("/etc/cron.d/report"), REPLICAS);
+        awaitOutput("incumbent groups", MONITOR);
+        hosts.run(guide.next("incumbent-observe"), MONITOR);
+        startMonitoring();
+
+        var job = "pgrep --list-full --full '^sleep 40'";
+        // The run must not end before it is killed.
+        var leader = awaitReplicaThatPrints("pgrep --older 30 --exact sleep >/dev/null || " + job, "sleep");
+        assertThat(hosts.output(job, other(leader))).isEmpty();
+        kill(leader, "IncumbentJobFailed");
+        awaitMail("IncumbentJobFailed");
+        await().until(() -> hosts.output(job, other(leader)), output -> output.contains("sleep"));
+        assertThat(hosts.output(job, leader)).isEmpty();
+        awaitOutput("incumbent status", MONITOR);
+
+        hosts.run(guide.next("systemctl start cron"), leader);
+    }
+
+    @Test
+    void session() {
+        install("session.md", REPLICAS);
+        hosts.run(guide.next("systemctl enable --now incumbent"), REPLICAS);
+        hosts.run(guide.next("systemctl enable --now orders"), REPLICAS);
+        awaitOutput("incumbent status", "host-2");
+        startMonitoring();
+
+        var recentWork = "journalctl -u orders --since -3s";
+        var leader = awaitReplicaThatPrints(recentWork, "working");
+        assertThat(hosts.output(recentWork, other(leader))).doesNotContain("working");
+        kill(leader, "IncumbentNoTakeover");
+        await().until(() -> hosts.output(recentWork, other(leader)), output -> output.contains("working"));
+        awaitOutput("incumbent history", leader);
+        awaitMail("IncumbentNoTakeover");
+
+        hosts.run(guide.next("systemctl start"), leader);
+        awaitStandby("incumbent status");
+    }
+
+    @Test
+    void webhooks() {
+        install("webhooks.md", REPLICAS);
+        hosts.run(guide.next("systemctl enable --now shop incumbent"), REPLICAS);
+        awaitOutput("incumbent status", "host-2");
+        hosts.run(guide.next("systemctl restart nginx"), MONITOR);
+        var response = hosts.output(guide.next("send-event event-1"), MONITOR);
+        guide.awaitOutput(() -> response);
+        awaitReplicaThatPrints("journalctl -u shop", "event-1");
+        assertThat(hosts.output("send-event event-1", MONITOR)).contains("duplicate");
+        startMonitoring();
+
+        var leader = awaitReplicaThatPrints("curl -s -o /dev/null -w '%{http_code}' localhost:8080/leader", "200");
+        kill(leader, "IncumbentNoTakeover");
+        assertThat(hosts.output(guide.next("send-event event-2"), MONITOR)).contains("accepted");
+        assertThat(awaitReplicaThatPrints("journalctl -u shop", "event-2")).isEqualTo(other(leader));
+        awaitOutput("incumbent signals", other(leader));
+        awaitMail("IncumbentNoTakeover");
+
+        hosts.run(guide.next("systemctl start"), leader);
+        awaitStandby("incumbent status");
+    }
+
+    /** Runs the first two steps, which all of these guides share. */
+    private void install(String page, String... hostsWithSettings) {
+        guide = new Guide(page);
+        guide.next("make dist"); // make test-guides has built the archive.
+        hosts.start();
+        hosts.run(guide.next("tar -xzf"), ALL);
+        hosts.runWithInput("admin-secret\ndatabase-$ecret\ndatabase-$ecret\n", guide.next("psql"), "host-1")
+                .expectSuccess();
+        var settings = guide.next("incumbent check");
+        hosts.run(settings, hostsWithSettings);
+        guide.awaitOutput(() -> hosts.output(settings, "host-1"));
+    }
+
+    /** Starts Prometheus and Alertmanager, and then shortens the minutes for which an alert is pending. */
+    private void startMonitoring() {
+        hosts.run(guide.next("prometheus.yml"), MONITOR);
+        var accelerate = """
+                cat >/opt/incumbent-*/deploy/prometheus/incumbent-rules.yaml
+                sed -i 's/_interval: 15s/_interval: 1500ms/g' /etc/prometheus/prometheus.yml
+                systemctl restart prometheus
+                """;
+        hosts.runWithInput(AlertRules.accelerated(ALERT_SPEEDUP), accelerate, MONITOR)
+                .expectSuccess();
+        awaitOutput("promtool query", MONITOR);
+    }
+
+    private void kill(String leader, String expectedAlert) {
+        assertThat(hosts.mail()).doesNotContain(expectedAlert);
+        hosts.run(guide.next("KILL"), leader);
+    }
+
+    private void awaitOutput(String command, String host) {
+        var block = guide.next(command);
+        guide.awaitOutput(() -> hosts.output(block, host));
+    }
+
+    private String awaitReplicaThatPrints(String command, String text) {
+        Predicate<String> prints = host -> hosts.output(command, host).contains(text);
+        return await().until(() -> Stream.of(REPLICAS).filter(prints).findAny().orElse(null), Objects::nonNull);
+    }
+
+    private void awaitMail(String alert) {
+        await().untilAsserted(() -> assertThat(hosts.mail()).contains("To: on-call@example.com", alert));
+    }
+
+    private void awaitStandby(String status) {
+        await().untilAsserted(() -> assertThat(hosts.output(status, "host-1")).contains("1 standby is available"));
+    }
+
+    private static String other(String replica) {
+        return replica.equals(REPLICAS[0]) ? REPLICAS[1] : REPLICAS[0];
+    }
+
+    /** Each poll starts processes, so frequent polling would starve the hosts. */
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(Guide.TIMEOUT).pollInterval(Duration.ofSeconds(2));
+    }
+}
