@@ -68,6 +68,7 @@ record StandbyFindings(List<InstanceStatus> instances) {
     String describeOtherInstances() {
         var others = instances.stream()
                 .filter(instance -> instance.role() != Role.LEADER && instance.role() != Role.STOPPED)
+                .filter(instance -> !wasReplaced(instance))
                 .sorted(comparingDouble(InstanceStatus::secondsSinceHeartbeat))
                 .limit(MAX_LISTED_INSTANCES)
                 .sorted(comparing(InstanceStatus::instance))
@@ -77,6 +78,15 @@ record StandbyFindings(List<InstanceStatus> instances) {
                                 instance.role().label().toLowerCase(Locale.ROOT)))
                 .collect(joining(", "));
         return others.isEmpty() ? "No other instance is running." : "No instance can take over: " + others + ".";
+    }
+
+    /** A killed instance stays listed after a restart. Its name then refers to the new instance, perhaps the leader. */
+    private boolean wasReplaced(InstanceStatus instance) {
+        var name = InstanceStatus.shortName(instance.instance());
+        return instance.role() == Role.NO_HEARTBEAT
+                && instances.stream()
+                        .anyMatch(other -> other.startedAt().isAfter(instance.startedAt())
+                                && InstanceStatus.shortName(other.instance()).equals(name));
     }
 
     Optional<String> actionForMissingStandby() {

@@ -222,6 +222,19 @@ class StatusEvaluatorTest {
                 .isEqualTo(reasonWithCordonedStandbys(2, 1));
     }
 
+    @Test
+    void reasonOmitsKilledInstancesThatHaveBeenRestarted() {
+        var killedLeader = "web-0-ffffffff";
+        var killedStandby = "web-1-ffffffff";
+        startTimes.put(killedLeader, ago(500));
+        startTimes.put(killedStandby, ago(500));
+
+        var status = evaluate(
+                term(A, 1), instance(A, 1), instance(B, 60), instance(killedLeader, 300), instance(killedStandby, 300));
+
+        assertThat(status.reason()).isEqualTo("web-0 holds term 7. No instance can take over: web-1 (no heartbeat).");
+    }
+
     private String reasonWithCordonedStandbys(double firstHeartbeatAge, double secondHeartbeatAge) {
         return evaluate(
                         term(A, 1),
