@@ -14,8 +14,12 @@ import java.util.function.BooleanSupplier;
 record DispatchEligibility(Leadership leadership, Workers workers, BooleanSupplier ready) {
 
     boolean canClaim() {
-        return ready.getAsBoolean()
-                && (workers == Workers.ALL || leadership.term().isPresent());
+        return ready.getAsBoolean() && isResponsible();
+    }
+
+    /** Returns whether this instance is supposed to deliver signals, even if it is not ready to do so. */
+    boolean isResponsible() {
+        return workers == Workers.ALL || leadership.term().isPresent();
     }
 
     /** Returns whether a signal claimed in {@code term} may be sent now. The term is empty if all instances deliver. */

@@ -100,6 +100,9 @@ public class DispatchService {
         validate(config);
         DeliverySettings.validate(delivery);
         var targets = createTargets(config, delivery, sources, schedules);
+        // Registration requires a working database, so isRegistered also implies that the database is ready.
+        this.eligibility = new DispatchEligibility(
+                leadership, config.workers(), () -> identity.isRegistered() && work.acceptsDeliveries());
         this.routes = targets.entrySet().stream()
                 .map(entry -> new Route(
                         entry.getKey(),
@@ -110,14 +113,12 @@ public class DispatchService {
                                 delivery,
                                 retrySchedule,
                                 leadership::confirm,
+                                eligibility::isResponsible,
                                 eventLoop.vertx(),
                                 ticker,
                                 meters)))
                 .toList();
         this.maintenance = maintenance;
-        // Registration requires a working database, so isRegistered also implies that the database is ready.
-        this.eligibility = new DispatchEligibility(
-                leadership, config.workers(), () -> identity.isRegistered() && work.acceptsDeliveries());
         this.outageLogs = new OutageLogs(
                 error -> errorMessage.explain(error).withoutRetry().toLogMessage());
         this.config = config;

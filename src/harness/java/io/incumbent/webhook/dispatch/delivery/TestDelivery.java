@@ -56,6 +56,7 @@ public final class TestDelivery {
                 config,
                 new RetrySchedule(config),
                 _ -> CompletableFuture.completedStage(true),
+                () -> true,
                 vertx(),
                 System::nanoTime,
                 meters);

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongToDoubleFunction;
 
 /**
@@ -198,16 +199,28 @@ final class DeliveryAdmission {
         return inFlight;
     }
 
-    void registerGauges(MeterRegistry registry, Tags tags) {
+    /**
+     * @param responsible whether this instance is responsible for deliveries. A former leader sends no probes, so its
+     *     breaker stays open even if the target has recovered.
+     */
+    void registerGauges(MeterRegistry registry, Tags tags, BooleanSupplier responsible) {
         Map<String, LongToDoubleFunction> gauges = Map.of(
                 "in.flight", _ -> inFlight(),
-                "breaker.open", _ -> limits.isBreakerClosed() ? 0 : 1,
                 "retries.paused", now -> limits.remainingRetryPause(now).isPositive() ? 1 : 0,
                 "held", now -> limits.remainingHold(now).isPositive() ? 1 : 0,
                 "tenants.held", tenantHolds::heldCount,
                 "rate.limit", _ -> Double.isInfinite(limits.rate()) ? Double.NaN : limits.rate());
         gauges.forEach(
                 (name, value) -> registry.gauge("incumbent.delivery." + name, tags, this, _ -> readGauge(value)));
+        registry.gauge(
+                "incumbent.delivery.breaker.open",
+                tags,
+                this,
+                _ -> isBreakerOpen() && responsible.getAsBoolean() ? 1 : 0);
+    }
+
+    private synchronized boolean isBreakerOpen() {
+        return !limits.isBreakerClosed();
     }
 
     private synchronized double readGauge(LongToDoubleFunction gauge) {

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Delivers signals to one target with HTTP POST. A slow target uses up delivery capacity, but no threads. */
@@ -47,6 +48,7 @@ public final class HttpDelivery implements DeliveryHandler {
     /**
      * @param group the election group of this instance
      * @param termCheck checks whether a term is known to be current. It must not block or fail.
+     * @param responsible whether this instance is currently responsible for deliveries
      * @throws ConfigurationException if the target's URL or its proxy is invalid
      */
     public HttpDelivery(
@@ -55,6 +57,7 @@ public final class HttpDelivery implements DeliveryHandler {
             DeliveryConfig config,
             RetrySchedule schedule,
             Function<Term, CompletionStage<Boolean>> termCheck,
+            BooleanSupplier responsible,
             Vertx vertx,
             Ticker ticker,
             MeterRegistry registry) {
@@ -72,7 +75,7 @@ public final class HttpDelivery implements DeliveryHandler {
                 ticker);
         this.ticker = ticker;
         this.meters = new DeliveryMeters(registry, target.tags());
-        admission.registerGauges(registry, target.tags());
+        admission.registerGauges(registry, target.tags(), responsible);
         this.termRejections = new TermRejections(
                 termCheck,
                 config.timeout(),

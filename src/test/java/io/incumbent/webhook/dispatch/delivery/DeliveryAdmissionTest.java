@@ -6,10 +6,13 @@ import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.webhook.dispatch.delivery.DeliveryAdmission.Admission;
 import io.incumbent.webhook.dispatch.delivery.ResponsePolicy.Verdict;
 import io.incumbent.webhook.dispatch.queue.Outcome;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +46,25 @@ class DeliveryAdmissionTest {
             assertThat(log.lines()).hasSize(2).last().asString().startsWith(expected);
             assertThat(log.lines().getLast().contains("incumbent retry")).isEqualTo(seconds >= 60);
         }
+    }
+
+    @Test
+    void formerLeaderDoesNotReportOpenBreaker() {
+        var admission = newAdmission(4);
+        var leader = new AtomicBoolean(true);
+        var meters = new SimpleMeterRegistry();
+        admission.registerGauges(meters, Tags.empty(), leader::get);
+        var open = meters.get("incumbent.delivery.breaker.open").gauge();
+        admission.completeDelivery(
+                assertAdmitted(admission), new Outcome.Failed(Duration.ofHours(1), "no"), new Verdict.Failing(true));
+        assertThat(open.value()).isOne();
+
+        leader.set(false);
+        assertThat(open.value()).isZero();
+
+        leader.set(true);
+        assertThat(admission.inFlight()).isZero();
+        assertThat(open.value()).isOne();
     }
 
     @Test

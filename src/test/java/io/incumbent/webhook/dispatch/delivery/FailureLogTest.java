@@ -107,6 +107,7 @@ class FailureLogTest {
                 config,
                 new RetrySchedule(config),
                 _ -> CompletableFuture.completedStage(true),
+                () -> true,
                 TestDelivery.vertx(),
                 ticker,
                 new SimpleMeterRegistry());

@@ -532,6 +532,7 @@ class HttpDeliveryTest {
                     }
                     return CompletableFuture.completedStage(termConfirmed);
                 },
+                () -> true,
                 TestDelivery.vertx(),
                 System::nanoTime,
                 meters);
