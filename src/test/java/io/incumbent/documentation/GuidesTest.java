@@ -31,6 +31,12 @@ class GuidesTest {
     private static final String MONITOR = "host-3";
     private static final String[] ALL = {"host-1", "host-2", MONITOR};
     private static final int ALERT_SPEEDUP = 10;
+    private static final String SEND_LARGEST_GITHUB_PAYLOAD = """
+            python3 -c 'print("[" + "0," * 12_499_998 + "0]")' >body
+            signature=$(openssl dgst -sha256 -hmac 'WEBHOOK_SECRET' -r body | cut -d' ' -f1)
+            curl -sS https://hooks.example.com/signals/github -H 'Content-Type: application/json' --data-binary @body \
+              -H 'X-GitHub-Delivery: large' -H "X-Hub-Signature-256: sha256=$signature"
+            """;
 
     @AutoClose
     private final GuideHosts hosts = new GuideHosts();
@@ -128,6 +134,7 @@ class GuidesTest {
 
         hosts.run(guide.next("systemctl start"), leader);
         awaitStandby("incumbent status");
+        assertThat(hosts.output(SEND_LARGEST_GITHUB_PAYLOAD, MONITOR)).contains("accepted");
     }
 
     /** Runs the first two steps, which all of these guides share. */
