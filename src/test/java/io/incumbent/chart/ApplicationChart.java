@@ -41,7 +41,7 @@ public record ApplicationChart(Path directory) {
         addIncumbent(guideBlock("# Chart.yaml"), guideBlock("# " + DEPLOYMENT), guideBlock("# " + SERVICE));
         var notes = guideBlock("{{ include \"incumbent.warnings");
         edit(NOTES, text -> text + notes);
-        Files.writeString(guideValues(), guideBlock("# values.yaml"));
+        Files.writeString(guideValues(), guideBlock("# orders-values.yaml"));
     }
 
     /** Like {@link #wrapCommand}, but replaces the {@code run} value with a session, as the reference describes. */

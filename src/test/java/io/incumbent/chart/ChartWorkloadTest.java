@@ -49,7 +49,7 @@ class ChartWorkloadTest {
 
     @Test
     void guideAddsIncumbentInFifteenLinesBesideServiceAndNotes() throws Exception {
-        var values = guideBlock("# values.yaml");
+        var values = guideBlock("# orders-values.yaml");
         var added = Stream.of(
                         guideBlock("# Chart.yaml"),
                         guideBlock("# " + DEPLOYMENT),

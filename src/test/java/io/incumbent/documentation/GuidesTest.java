@@ -69,7 +69,7 @@ class GuidesTest {
         awaitMail("IncumbentNoTakeover");
 
         hosts.run(guide.next("systemctl start"), leader);
-        awaitStandby("incumbent status --config /etc/incumbent.env --group bot");
+        awaitRecovery("incumbent status --config /etc/incumbent.env --group bot");
     }
 
     @Test
@@ -91,6 +91,8 @@ class GuidesTest {
         awaitOutput("incumbent status", MONITOR);
 
         hosts.run(guide.next("systemctl start cron"), leader);
+        awaitMail("[RESOLVED] IncumbentJobFailed");
+        assertThat(hosts.output("journalctl -t report", other(leader))).contains("report sent");
     }
 
     @Test
@@ -110,7 +112,7 @@ class GuidesTest {
         awaitMail("IncumbentNoTakeover");
 
         hosts.run(guide.next("systemctl start"), leader);
-        awaitStandby("incumbent status");
+        awaitRecovery("incumbent status");
     }
 
     @Test
@@ -120,7 +122,7 @@ class GuidesTest {
         awaitOutput("incumbent status", "host-2");
         hosts.run(guide.next("systemctl restart nginx"), MONITOR);
         var response = hosts.output(guide.next("send-event event-1"), MONITOR);
-        guide.awaitOutput(() -> response);
+        guide.awaitOutput(() -> response.replaceFirst(",\"term\":\\d+", "")); // Either instance may respond.
         awaitReplicaThatPrints("journalctl -u shop", "event-1");
         assertThat(hosts.output("send-event event-1", MONITOR)).contains("duplicate");
         startMonitoring();
@@ -133,7 +135,7 @@ class GuidesTest {
         awaitMail("IncumbentNoTakeover");
 
         hosts.run(guide.next("systemctl start"), leader);
-        awaitStandby("incumbent status");
+        awaitRecovery("incumbent status");
         assertThat(hosts.output(SEND_LARGEST_GITHUB_PAYLOAD, MONITOR)).contains("accepted");
     }
 
@@ -182,8 +184,9 @@ class GuidesTest {
         await().untilAsserted(() -> assertThat(hosts.mail()).contains("To: on-call@example.com", alert));
     }
 
-    private void awaitStandby(String status) {
+    private void awaitRecovery(String status) {
         await().untilAsserted(() -> assertThat(hosts.output(status, "host-1")).contains("1 standby is available"));
+        awaitMail("[RESOLVED] IncumbentNoTakeover");
     }
 
     private static String other(String replica) {

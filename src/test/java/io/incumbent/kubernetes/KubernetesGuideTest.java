@@ -100,8 +100,8 @@ class KubernetesGuideTest {
         new ApplicationChart(directory.resolve("orders"))
                 .addIncumbent(guide.next("# Chart.yaml"), guide.next("incumbent.workload"), guide.next("selector"));
         Files.writeString(
-                directory.resolve("values.yaml"),
-                guide.next("# values.yaml")
+                directory.resolve("orders-values.yaml"),
+                guide.next("# orders-values.yaml")
                         .replace("registry.example.com/orders, tag: v1", imageValues(WrappedProgram.TIMER_IMAGE))
                         .replace("node, server.js", "/application")
                         .replace(
