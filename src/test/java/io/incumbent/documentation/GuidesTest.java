@@ -41,6 +41,7 @@ class GuidesTest {
     @AutoClose
     private final GuideHosts hosts = new GuideHosts();
 
+    @SuppressWarnings("NullAway.Init") // Each test calls install().
     private Guide guide;
 
     @AfterEach
