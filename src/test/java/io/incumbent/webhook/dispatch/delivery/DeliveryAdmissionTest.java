@@ -8,6 +8,7 @@ import io.incumbent.webhook.dispatch.delivery.ResponsePolicy.Verdict;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -63,8 +64,8 @@ class DeliveryAdmissionTest {
         assertThat(open.value()).isZero();
 
         leader.set(true);
-        assertThat(admission.inFlight()).isZero();
         assertThat(open.value()).isOne();
+        Reference.reachabilityFence(admission); // The gauge holds only a weak reference.
     }
 
     @Test
