@@ -58,14 +58,17 @@ class DeliveryAdmissionTest {
         var open = meters.get("incumbent.delivery.breaker.open").gauge();
         admission.completeDelivery(
                 assertAdmitted(admission), new Outcome.Failed(Duration.ofHours(1), "no"), new Verdict.Failing(true));
-        assertThat(open.value()).isOne();
+        try {
+            assertThat(open.value()).isOne();
 
-        leader.set(false);
-        assertThat(open.value()).isZero();
+            leader.set(false);
+            assertThat(open.value()).isZero();
 
-        leader.set(true);
-        assertThat(open.value()).isOne();
-        Reference.reachabilityFence(admission); // The gauge holds only a weak reference.
+            leader.set(true);
+            assertThat(open.value()).isOne();
+        } finally {
+            Reference.reachabilityFence(admission); // The gauge holds only a weak reference.
+        }
     }
 
     @Test
