@@ -137,7 +137,12 @@ class GuidesTest {
 
         hosts.run(guide.next("systemctl start"), leader);
         awaitRecovery("incumbent status");
-        assertThat(hosts.output(SEND_LARGEST_GITHUB_PAYLOAD, MONITOR)).contains("accepted");
+        // On a busy host, storing it outlasts the request. Like GitHub, the test does not send it again.
+        var largeResponse = hosts.output(SEND_LARGEST_GITHUB_PAYLOAD, MONITOR);
+        var signals = "incumbent signals --config /etc/incumbent-shop.env";
+        await().untilAsserted(() -> assertThat(hosts.output(signals, other(leader)))
+                .as("%s", largeResponse)
+                .containsPattern("COMPLETED .* large "));
     }
 
     /** Runs the first two steps, which all of these guides share. */
