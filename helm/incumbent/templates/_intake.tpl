@@ -29,7 +29,7 @@
 
 {{- /* Returns "yes", "no" or "unknown". Takes a list: the root context and the settings of a source. */ -}}
 {{- define "incumbent.sourceRetries" -}}
-{{- $providers := (index . 0).Files.Get "files/providers-without-retries.yaml" | fromYamlArray -}}
+{{- $providers := (index . 0).Files.Get "files/providers-with-retries.yaml" | fromYamlArray -}}
 {{- $retries := get (index . 1) "retries" | toString | trim | lower -}}
 {{- $scheme := get (index . 1) "scheme" | toString | trim -}}
 {{- $unresolved := "^\\?$|\\$[({]" -}}
@@ -37,8 +37,8 @@
 {{- else if has $retries (list "true" "1" "yes" "y" "on") -}}yes
 {{- else if not (has $retries (list "" "<nil>")) -}}no
 {{- else if regexMatch $unresolved $scheme -}}unknown
-{{- else if has $scheme $providers -}}no
-{{- else -}}yes
+{{- else if has $scheme $providers -}}yes
+{{- else -}}no
 {{- end -}}
 {{- end -}}
 

@@ -109,7 +109,9 @@ WITH expected (tab, columns, privileges) AS (VALUES
      ARRAY['version', 'works_with_from'],
      ARRAY['SELECT']),
     ('signal_requests',
-     ARRAY['arrived_at', 'body_digest', 'confirmed', 'group_name', 'key', 'signal', 'source'],
+     ARRAY['arrived_at', 'body', 'body_digest', 'confirmed', 'content_type', 'duplicate_of', 'group_name', 'headers',
+           'json', 'key', 'open_until', 'ordering_key', 'reserved_id', 'signal', 'signal_digest', 'source',
+           'traceparent', 'tracestate'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('signals',
      ARRAY['body', 'body_digest', 'content_type', 'group_name', 'headers', 'id', 'json', 'key', 'key_use',
@@ -127,8 +129,8 @@ expected_index (name) AS (SELECT unnest(
           'leadership_gap_instance', 'leadership_gap_pk', 'leadership_history_began', 'leadership_history_instance',
           'leadership_history_open', 'leadership_history_pk', 'leadership_history_reason', 'leadership_jobs_pk',
           'leadership_lease_pk', 'leadership_orders_pk', 'leadership_orders_term', 'leadership_pk', 'schedules_pk',
-          'schema_compatibility_pk', 'signal_requests_age', 'signal_requests_body', 'signal_requests_pk',
-          'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
+          'schema_compatibility_pk', 'signal_requests_age', 'signal_requests_body', 'signal_requests_duplicates',
+          'signal_requests_pk', 'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
 SELECT kind, string_agg(part, ', ') AS parts FROM (
     SELECT 1 AS kind, tab || '.' || name AS part FROM expected_column
      WHERE NOT EXISTS (SELECT FROM pg_attribute

@@ -1,9 +1,12 @@
 -- The statements of ArrivalOrder.
 
--- name: lock_source
+-- name: lock_sources
 -- The table lock shows other instances that this is Incumbent's transaction; see lock_holders.sql.
 LOCK TABLE signals IN ROW EXCLUSIVE MODE;
-SELECT pg_advisory_xact_lock(hashtextextended('incumbent arrivals ' || :group_name || ' ' || :source, 0)) FOR KEY SHARE;
+SELECT CASE WHEN :shared THEN pg_advisory_xact_lock_shared(id) ELSE pg_advisory_xact_lock(id) END
+  FROM (SELECT) route, unnest(:sources::text[]) AS source,
+       hashtextextended('incumbent arrivals ' || :group_name || ' ' || source, 0) AS id
+   FOR KEY SHARE OF route;
 
 -- name: backdate
 UPDATE signals s SET received_at = i.arrived_at

@@ -2,6 +2,8 @@
 --
 -- A signal that was buffered or can be a resend has a time of arrival, which DatabaseClock has determined. The
 -- delivery's due time is not backdated, because it could fall below the dispatcher's low-water mark.
+--
+-- A row that needs a record is inserted only if record_new_events in requests.sql has accepted it.
 
 -- name: insert_unordered
 -- Inserts the new signals and their deliveries, if no signal has an ordering key.
@@ -12,9 +14,12 @@ WITH input AS (
       FROM unnest(:ids::uuid[], :sources::text[], :keys::text[], :digests::bytea[], :bodies::bytea[],
                   :content_types::text[], :traceparents::text[], :tracestates::text[], :headers::text[],
                   :json_flags::boolean[], :ordering_keys::text[], :last_uses::integer[], :key_uses::integer[],
-                  :arrival_times::timestamptz[])
+                  :arrival_times::timestamptz[], :needs_record::boolean[])
            WITH ORDINALITY AS t (id, source, key, digest, body, content_type, traceparent, tracestate, headers,
-                                 json, ordering_key, last_use, key_use, arrived_at, place)),
+                                 json, ordering_key, last_use, key_use, arrived_at, needs_record, place)
+     WHERE needs_record IS NULL
+        OR id = (SELECT signal FROM signal_requests r
+                  WHERE r.group_name = :group_name AND r.source = t.source AND r.key = t.key)),
 stored AS (
     INSERT INTO signals (id, group_name, source, key, key_use, body_digest, body, content_type,
                          traceparent, tracestate, headers, json, received_at, received_by, received_term)
@@ -48,9 +53,12 @@ WITH input AS (
       FROM unnest(:ids::uuid[], :sources::text[], :keys::text[], :digests::bytea[], :bodies::bytea[],
                   :content_types::text[], :traceparents::text[], :tracestates::text[], :headers::text[],
                   :json_flags::boolean[], :ordering_keys::text[], :last_uses::integer[], :key_uses::integer[],
-                  :arrival_times::timestamptz[])
+                  :arrival_times::timestamptz[], :needs_record::boolean[])
            WITH ORDINALITY AS t (id, source, key, digest, body, content_type, traceparent, tracestate, headers,
-                                 json, ordering_key, last_use, key_use, arrived_at, place)),
+                                 json, ordering_key, last_use, key_use, arrived_at, needs_record, place)
+     WHERE needs_record IS NULL
+        OR id = (SELECT signal FROM signal_requests r
+                  WHERE r.group_name = :group_name AND r.source = t.source AND r.key = t.key)),
 stored AS (
     INSERT INTO signals (id, group_name, source, key, key_use, body_digest, body, content_type,
                          traceparent, tracestate, headers, json, received_at, received_by, received_term)

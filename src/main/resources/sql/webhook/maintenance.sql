@@ -119,3 +119,17 @@ SELECT (SELECT count(*) FROM gone WHERE status <> 'DEAD') AS completed,
        (SELECT count(*) FROM gone WHERE status = 'DEAD') AS dead,
        (SELECT count(*) FROM seen) AS scanned,
        (SELECT signal FROM seen ORDER BY signal DESC LIMIT 1) AS last_scanned;
+
+-- name: delete_expired_requests
+-- Deletes one batch, and returns where to continue. The index covers all groups, whose retention periods can differ.
+WITH seen AS MATERIALIZED (
+    SELECT ctid AS place, group_name, arrived_at FROM signal_requests
+     WHERE timezone('UTC', arrived_at) > timezone('UTC', :after::timestamptz)
+       AND timezone('UTC', arrived_at) < timezone('UTC', now() - :retention_ms * interval '1 ms')
+     ORDER BY timezone('UTC', arrived_at) LIMIT :limit
+), deleted AS (
+    DELETE FROM signal_requests WHERE ctid = ANY (ARRAY(
+        SELECT ctid FROM signal_requests
+         WHERE ctid = ANY (ARRAY(SELECT place FROM seen WHERE group_name = :group_name)) FOR UPDATE SKIP LOCKED))
+)
+SELECT max(arrived_at) AS last_scanned FROM seen HAVING count(*) = :limit;

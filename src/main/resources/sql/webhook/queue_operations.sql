@@ -88,7 +88,8 @@ SELECT d.signal, d.arrival FROM deliveries d
 
 -- name: erase
 -- The key and the digest of the body remain, so a webhook that is sent again is a duplicate. A target's response can
--- quote the body, so the attempts are erased too. A signal whose claim has expired is no longer in progress.
+-- quote the body, so the attempts are erased too, as are the copies that its resends have left. A signal whose claim
+-- has expired is no longer in progress.
 WITH chosen AS (
     SELECT signal FROM deliveries
      WHERE signal = ANY (:signals::uuid[]) AND group_name = :group_name AND status = ANY (:statuses::text[])
@@ -103,5 +104,10 @@ deleted AS (
 erased AS (
     UPDATE signals s SET body = '', json = false, headers = NULL, content_type = NULL, traceparent = NULL,
                          tracestate = NULL
-      FROM deleted WHERE s.id = deleted.signal)
+      FROM deleted WHERE s.id = deleted.signal),
+erased_copies AS (
+    UPDATE signal_requests
+       SET duplicate_of = NULL, reserved_id = NULL, signal_digest = NULL, body = NULL, content_type = NULL,
+           traceparent = NULL, tracestate = NULL, headers = NULL, json = NULL, ordering_key = NULL
+     WHERE duplicate_of = ANY (ARRAY(SELECT signal FROM deleted)))
 SELECT source, ordering_key FROM deleted;

@@ -12,17 +12,19 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Measures ingestion throughput over HTTP with 32 senders. The baseline is {@link Pgbench} on the same durable server,
  * run immediately before and after each round. The senders, the instance and the server share one machine. The C1-only
- * run approximates the performance of a native image.
+ * run approximates the performance of a native image. Other kinds of sender are compared with those that have a key.
  */
 public final class IntakeBench {
 
@@ -43,7 +45,7 @@ public final class IntakeBench {
     /**
      * The result of one round.
      *
-     * @param baseline the mean of the pgbench rates immediately before and after the round, in rows per second
+     * @param baseline the mean of the baseline's rates immediately before and after the round
      */
     private record Round(SignalLoad.Result result, double baseline, String cpuTime) {
 
@@ -145,11 +147,45 @@ public final class IntakeBench {
             var singleSender = load.run(1, 3);
             new Round(singleSender, rateBefore, "").print(name + ", 1 sender");
             accepted += singleSender.accepted();
+            if (signer.isEmpty()) {
+                for (var kind : EnumSet.complementOf(EnumSet.of(SignalLoad.Kind.KEY))) {
+                    accepted += compare(
+                            load,
+                            new SignalLoad(instance.port(), signer, kind),
+                            kind.description,
+                            () -> CpuTime.sample(instance.process(), server));
+                }
+            }
             long stored = countStored(url);
             if (stored != accepted) {
                 throw new IllegalStateException(accepted + " signals were accepted, but " + stored + " were stored");
             }
         }
+    }
+
+    /** Alternates between senders with a key and the other senders, and returns the number of accepted signals. */
+    private long compare(SignalLoad keyed, SignalLoad other, String description, Callable<CpuTime> cpu)
+            throws Exception {
+        long accepted = other.run(SENDERS, 10).accepted();
+        var rounds = new ArrayList<Round>();
+        var before = keyed.run(SENDERS, seconds);
+        accepted += before.accepted();
+        for (int i = 0; i < ROUNDS; i++) {
+            var cpuBefore = cpu.call();
+            var result = other.run(SENDERS, seconds);
+            var cpuTime = cpu.call().since(cpuBefore);
+            var after = keyed.run(SENDERS, seconds);
+            rounds.add(new Round(
+                    result, (before.perSecond() + after.perSecond()) / 2, cpuTime.formatPerSignal(result.accepted())));
+            accepted += result.accepted() + after.accepted();
+            before = after;
+        }
+        rounds.sort(Comparator.comparingDouble(Round::ratio));
+        var median = rounds.get(ROUNDS / 2);
+        System.out.printf(
+                "  %s: %.0f/s, %.2fx the rate with a key (%.0f/s)%n    %s%n",
+                description, median.result().perSecond(), median.ratio(), median.baseline(), median.cpuTime());
+        return accepted;
     }
 
     private static long countStored(String url) throws SQLException {
@@ -170,6 +206,8 @@ public final class IntakeBench {
                 postgres.user(),
                 "INCUMBENT_REDIS_HOSTS",
                 redis.url(),
+                "INCUMBENT_SOURCES_CUSTOM_SCHEME",
+                "none",
                 "INCUMBENT_SIGNALS_AUTHENTICATION",
                 signed ? "standard-webhooks" : "none",
                 "INCUMBENT_SIGNALS_SECRETS",

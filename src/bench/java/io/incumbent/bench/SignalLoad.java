@@ -28,6 +28,7 @@ final class SignalLoad {
 
     private final InetSocketAddress address;
     private final Optional<Signer> signer;
+    private final Kind kind;
     private final String runId = UUID.randomUUID().toString();
     private final Histogram latencyMicros = new Histogram(3);
     private long sent;
@@ -35,8 +36,28 @@ final class SignalLoad {
 
     /** Creates a load generator that signs its requests if a signer is given. */
     SignalLoad(int port, Optional<Signer> signer) {
+        this(port, signer, Kind.KEY);
+    }
+
+    SignalLoad(int port, Optional<Signer> signer, Kind kind) {
+        this.kind = kind;
         this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         this.signer = signer;
+    }
+
+    /** What the requests contain. */
+    enum Kind {
+        KEY("with a key"),
+        /** The requests go to the source {@code custom}, which the instance must have. */
+        BUFFERED("with a key, through the outage buffer"),
+        DISTINCT_BODIES("without a key, distinct bodies"),
+        EQUAL_BODIES("without a key, equal bodies");
+
+        final String description;
+
+        Kind(String description) {
+            this.description = description;
+        }
     }
 
     /** Computes a Standard Webhooks signature. */
@@ -127,21 +148,25 @@ final class SignalLoad {
 
         private void send() throws IOException {
             var id = runId + "-" + ++sent;
+            var body = kind == Kind.DISTINCT_BODIES
+                    ? BODY.substring(0, BODY.length() - id.length() - BODY_END.length()) + id + BODY_END
+                    : BODY;
             var headers = new StringBuilder(400)
-                    .append("POST /signals HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
-                            + "Content-Length: ")
-                    .append(BODY.length())
-                    .append("\r\nwebhook-id: ")
-                    .append(id);
+                    .append(kind == Kind.BUFFERED ? "POST /signals/custom" : "POST /signals")
+                    .append(" HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ")
+                    .append(body.length());
+            if (kind == Kind.KEY || kind == Kind.BUFFERED) {
+                headers.append("\r\nwebhook-id: ").append(id);
+            }
             if (signer.isPresent()) {
                 long now = System.currentTimeMillis() / 1000;
                 headers.append("\r\nwebhook-timestamp: ")
                         .append(now)
                         .append("\r\nwebhook-signature: ")
-                        .append(signer.get().signature(id, now, BODY));
+                        .append(signer.get().signature(id, now, body));
             }
             var request = ByteBuffer.wrap(
-                    headers.append("\r\n\r\n").append(BODY).toString().getBytes(US_ASCII));
+                    headers.append("\r\n\r\n").append(body).toString().getBytes(US_ASCII));
             sentAt = System.nanoTime();
             while (request.hasRemaining()) {
                 channel.write(request);

@@ -36,7 +36,7 @@ final class ChartDocuments {
             AlertRules.FILE, ChartValues.CHART.resolve("files/incumbent-rules.yaml"),
             Dashboard.FILE, ChartValues.CHART.resolve("files/incumbent.json"));
 
-    static final Path PROVIDERS_WITHOUT_RETRIES = ChartValues.CHART.resolve("files/providers-without-retries.yaml");
+    static final Path PROVIDERS_WITH_RETRIES = ChartValues.CHART.resolve("files/providers-with-retries.yaml");
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -45,16 +45,16 @@ final class ChartDocuments {
     /** Regenerates the files. Run it with {@code make chart-docs}. */
     public static void main(String... args) throws IOException {
         Files.writeString(SCHEMA, generateSchema());
-        Files.writeString(PROVIDERS_WITHOUT_RETRIES, generateProvidersWithoutRetries());
+        Files.writeString(PROVIDERS_WITH_RETRIES, generateProvidersWithRetries());
         for (var copy : COPIES.entrySet()) {
             Files.createDirectories(copy.getValue().getParent());
             Files.copy(copy.getKey(), copy.getValue(), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 
-    static String generateProvidersWithoutRetries() {
+    static String generateProvidersWithRetries() {
         return ProviderTable.load().values().stream()
-                .filter(provider -> "false".equals(provider.settings().get("retries")))
+                .filter(provider -> "true".equals(provider.settings().get("retries")))
                 .map(provider -> "- " + provider.scheme() + "\n")
                 .collect(Collectors.joining("", "# Generated from senders.properties by `make chart-docs`.\n", ""));
     }

@@ -39,10 +39,10 @@ class ChartDocumentsTest {
     }
 
     @Test
-    void providersWithoutRetriesMatchProviderTable() {
-        assertThat(ChartDocuments.PROVIDERS_WITHOUT_RETRIES)
+    void providersWithRetriesMatchProviderTable() {
+        assertThat(ChartDocuments.PROVIDERS_WITH_RETRIES)
                 .as("run `make chart-docs`")
-                .hasContent(ChartDocuments.generateProvidersWithoutRetries());
+                .hasContent(ChartDocuments.generateProvidersWithRetries());
     }
 
     @Test

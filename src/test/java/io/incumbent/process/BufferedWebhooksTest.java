@@ -49,7 +49,6 @@ class BufferedWebhooksTest {
         var settings = new HashMap<>(InstanceCluster.STALL_TOLERANT_TIMINGS);
         settings.putAll(InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis));
         settings.putAll(Map.of(
-                "INCUMBENT_SIGNALS_OUTAGE_BUFFER", "5m",
                 "INCUMBENT_SIGNALS_ORDERING_POINTER", "/account",
                 "INCUMBENT_SOURCES_BOT_SCHEME", "tradingview",
                 "INCUMBENT_SOURCES_BOT_SECRET", SECRET,

@@ -37,7 +37,7 @@ record IntakeResponses(StandbyPolicy policy, int retryAfterSeconds) {
                 Optional.of(retryable(
                         "not-stored",
                         "The database did not confirm that the signal was stored. Retry"
-                                + " the request; the signal will not be stored twice."));
+                                + " the request unchanged, so that it is recognized if it was."));
             case InvalidRequest.Malformed malformed ->
                 Optional.of(Problem.of(400, "malformed-signal", malformed.detail()));
             case InvalidRequest.Unauthenticated(var detail) -> Optional.of(Problem.of(401, "unauthenticated", detail));

@@ -5,6 +5,7 @@ import io.incumbent.api.body.BodyReader;
 import io.incumbent.api.http.EarlyRejection;
 import io.incumbent.api.http.Problem;
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.SignalsConfig;
@@ -29,7 +30,8 @@ import jakarta.enterprise.event.Observes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
@@ -57,6 +59,7 @@ class IntakeRoute {
     private final BodyReader bodyReader;
     private final String defaultAuthScheme;
     private final SourceResolver sources;
+    private final ReadDelays readDelays;
 
     IntakeRoute(
             Vertx vertx,
@@ -66,9 +69,11 @@ class IntakeRoute {
             RejectedSignals rejectedSignals,
             MeterRegistry registry,
             BodyBudget budget,
+            Ticker ticker,
             @ConfigProperty(name = "quarkus.http.read-timeout") Duration readTimeout) {
         this.intake = intake;
         this.sources = sources;
+        this.readDelays = new ReadDelays(ticker);
         this.rejectionRecorder =
                 new RejectionRecorder(rejectedSignals, new BasicAuthChallenges(sources.settingsByName(), registry));
         // Standard-Webhooks is not a registered authentication scheme, but it tells the sender what is missing.
@@ -79,10 +84,11 @@ class IntakeRoute {
         this.bodyReader = new BodyReader(vertx, config.maxBodyBytes(), readTimeout, budget, responses.overloaded());
     }
 
-    void install(@Observes Router router, RunMode runMode) {
+    void install(@Observes Router router, RunMode runMode, Vertx vertx) {
         if (runMode == RunMode.OBSERVE) {
             return; // An observer accepts no webhooks, and some of these routes would run before its path filter.
         }
+        vertx.setPeriodic(ReadDelays.TICK_INTERVAL.toMillis(), _ -> readDelays.tick());
         router.post(PATH).order(BEFORE_VALIDATION_ORDER).handler(rejectionRecorder::observe);
         router.post(PATH).order(RECEIVE_ORDER).handler(this::receive);
         for (var method : List.of(HttpMethod.OPTIONS, HttpMethod.GET, HttpMethod.HEAD)) {
@@ -136,20 +142,22 @@ class IntakeRoute {
             EarlyRejection.send(context.vertx(), context.request(), problem.get());
         } else {
             bodyReader.read(
-                    context.request(),
-                    body -> store(context, new IntakeRequest(head, new SignalBody(body)), source),
-                    bodyProblem -> {
-                        RejectionRecorder.recordReason(context, bodyProblem);
+                    context.request(), body -> store(context, head, new SignalBody(body), source), bodyProblem -> {
+                        RejectionRecorder.recordReason(context, bodyProblem, source.retries());
                         EarlyRejection.send(context.vertx(), context.request(), bodyProblem);
                     });
         }
     }
 
-    private void store(RoutingContext context, IntakeRequest request, ResolvedSource source) {
+    private void store(RoutingContext context, IntakeRequest.Head head, SignalBody body, ResolvedSource source) {
+        var response = context.response();
+        var request =
+                new IntakeRequest(head, body, readDelays.tick(), () -> !response.closed(), new CompletableFuture<>());
         var eventLoop = context.vertx().getOrCreateContext();
         var _ = intake.submit(request, source)
                 .whenComplete((result, failure) -> eventLoop.runOnContext(_ -> {
                     if (result == null) {
+                        request.successSent().complete(false);
                         context.fail(failure);
                     } else {
                         respond(context, request, source, result);
@@ -157,23 +165,25 @@ class IntakeRoute {
                 }));
     }
 
-    /** Returns the source names given in the path and in the query string. */
+    /** Returns the source name in the path, or else those in the query string. */
     static List<String> sourceNames(RoutingContext context) {
         var inPath = context.pathParam("source");
-        var inQuery = context.request().query() == null ? List.<String>of() : context.queryParam("source");
-        return inPath == null
-                ? inQuery
-                : Stream.concat(Stream.of(inPath), inQuery.stream()).toList();
+        if (inPath != null) {
+            return List.of(inPath);
+        }
+        return context.request().query() == null ? List.of() : context.queryParam("source");
     }
 
     private static IntakeRequest.Head readHead(RoutingContext context) {
         var headers = context.request().headers();
         return new IntakeRequest.Head(
                 sourceNames(context),
+                context.pathParam("source") != null,
                 headers::getAll,
                 name -> queryValues(context, name),
                 Optional.ofNullable(headers.get(HttpHeaders.CONTENT_TYPE)),
-                headers::entries);
+                headers::entries,
+                new AtomicBoolean());
     }
 
     /** Returns the values of a query parameter. The empty name selects the whole query string, including the '?'. */
@@ -188,20 +198,29 @@ class IntakeRoute {
     private void respond(RoutingContext context, IntakeRequest request, ResolvedSource source, IntakeResult result) {
         RejectionRecorder.recordReason(context, result);
         var problem = responses.toProblem(result);
-        var customReply = source.settings().flatMap(Source::successResponse);
+        if (problem.isEmpty()
+                && !(result instanceof IntakeResult.Challenged)
+                && !context.response().closed()) {
+            sendSuccess(context, source, result)
+                    .onComplete(written -> request.successSent().complete(written.succeeded()));
+            return;
+        }
+        request.successSent().complete(false);
         if (problem.isPresent()) {
             addAuthChallenge(context, request.head(), problem.get());
             problem.get().send(context.response());
         } else if (result instanceof IntakeResult.Challenged(var reply)) {
             send(context, reply);
-        } else if (!context.response().closed()) {
-            var written = customReply.isPresent()
-                    ? send(context, customReply.get())
-                    : context.response()
-                            .putHeader(HttpHeaders.CONTENT_TYPE, JSON_TYPE)
-                            .end(IntakeResponses.toJson(result));
-            written.onSuccess(request.successSent()::complete);
         }
+    }
+
+    private static Future<Void> sendSuccess(RoutingContext context, ResolvedSource source, IntakeResult result) {
+        var customReply = source.settings().flatMap(Source::successResponse);
+        return customReply.isPresent()
+                ? send(context, customReply.get())
+                : context.response()
+                        .putHeader(HttpHeaders.CONTENT_TYPE, JSON_TYPE)
+                        .end(IntakeResponses.toJson(result));
     }
 
     /** Adds the WWW-Authenticate header, which every 401 response must have (RFC 9110, section 15.5.2). */

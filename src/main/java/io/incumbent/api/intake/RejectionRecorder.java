@@ -28,8 +28,12 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
     }
 
     /** Records why the request is being rejected before its body was read. */
-    static void recordReason(RoutingContext context, Problem problem) {
-        context.put(REJECTION_CONTEXT_KEY, Rejection.of(problem.status(), problem.detail()));
+    static void recordReason(RoutingContext context, Problem problem, boolean senderRetries) {
+        if (problem.status() < 500) {
+            context.put(REJECTION_CONTEXT_KEY, Rejection.of(problem.status(), problem.detail()));
+        } else if (!senderRetries) {
+            context.put(REJECTION_CONTEXT_KEY, Rejection.OVERLOADED);
+        }
     }
 
     /** Keeps the request's head, whose {@code authenticated} flag is set later if the sender is verified. */
@@ -40,10 +44,12 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
     private void beforeResponse(RoutingContext context) {
         int status = context.response().getStatusCode();
         boolean isChallenge = challenges.recordResponse(context);
-        if (isChallenge || status >= 500 || context.response().closed()) {
-            return; // The sender will retry, so this does not count as a rejection.
-        }
         @Nullable Rejection rejection = context.get(REJECTION_CONTEXT_KEY);
+        if (isChallenge
+                || (status >= 500 && !Rejection.OVERLOADED.equals(rejection))
+                || context.response().closed()) {
+            return; // The sender will retry, or the intake reports the webhook once it knows the outcome.
+        }
         if (rejection == null && status >= 400) { // A handler outside the intake has rejected the request.
             rejection = Rejection.of(status, Problem.of(status).detail());
         }

@@ -3,29 +3,39 @@ package io.incumbent.webhook.intake;
 import io.incumbent.webhook.intake.request.FormData;
 import io.incumbent.webhook.intake.request.RequestValues;
 import io.incumbent.webhook.signal.SignalBody;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A webhook request as it was received, before any validation.
  *
- * @param successSent completed by the HTTP layer once it has written a success response to an open connection
+ * @param unreadFor how long the request may have waited in its socket, which is zero unless the process was paused
+ * @param connected returns whether the sender is still connected. It can be called on any thread.
+ * @param successSent completed by the HTTP layer, with whether it has written a success response to an open connection
  */
-public record IntakeRequest(Head head, SignalBody body, CompletableFuture<@Nullable Void> successSent) {
+public record IntakeRequest(
+        Head head,
+        SignalBody body,
+        Duration unreadFor,
+        BooleanSupplier connected,
+        CompletableFuture<Boolean> successSent) {
+
     public IntakeRequest(Head head, SignalBody body) {
-        this(head, body, new CompletableFuture<>());
+        this(head, body, Duration.ZERO, () -> true, new CompletableFuture<>());
     }
 
     /**
      * The part of a request that is available before its body has arrived.
      *
-     * @param sourceNames every source name given in the path or the query string, which may be none
+     * @param sourceNames the source name in the path, or else every name in the query string, which may be none
+     * @param namedInPath whether the path names the source, which makes {@code source} an ordinary query parameter
      * @param headers returns all values of a header by its case-insensitive name, or an empty list if it is absent
      * @param query returns all values of a query parameter, as described in {@link RequestValues}
      * @param allHeaders supplies all headers as they were received
@@ -33,6 +43,7 @@ public record IntakeRequest(Head head, SignalBody body, CompletableFuture<@Nulla
      */
     public record Head(
             List<String> sourceNames,
+            boolean namedInPath,
             Function<String, List<String>> headers,
             Function<String, List<String>> query,
             Optional<String> contentType,
@@ -45,7 +56,7 @@ public record IntakeRequest(Head head, SignalBody body, CompletableFuture<@Nulla
                 Function<String, List<String>> query,
                 Optional<String> contentType,
                 Supplier<List<Map.Entry<String, String>>> allHeaders) {
-            this(sourceNames, headers, query, contentType, allHeaders, new AtomicBoolean());
+            this(sourceNames, /* namedInPath= */ false, headers, query, contentType, allHeaders, new AtomicBoolean());
         }
 
         /** Returns a lookup for the headers and query parameters of the request. */

@@ -63,8 +63,10 @@ public sealed interface IntakeResult {
     enum MatchedBy {
         /** The idempotency key supplied by the sender matched. */
         KEY,
-        /** The sender supplied no key, and the body matched. */
-        BODY
+        /** The sender supplied no key, and the body matched within the source's body window. */
+        BODY,
+        /** The sender supplied no key, and repeated a request that had not received a success response. */
+        RESEND
     }
 
     /** The reason why an instance is not allowed to store a signal. */

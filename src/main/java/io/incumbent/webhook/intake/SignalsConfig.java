@@ -65,10 +65,16 @@ public interface SignalsConfig {
     StandbyPolicy standbyPolicy();
 
     /**
-     * How long an instance keeps a webhook in memory if PostgreSQL is unavailable and the provider does not retry, such
-     * as {@code 5m}. If unset, such a webhook is lost.
+     * How long an instance keeps a webhook in memory if PostgreSQL is unavailable and the sender is not known to retry.
+     * If unset, it is 5 minutes, but only for webhooks whose resends can be recognized. A value applies to all such
+     * senders, and {@code 0s} disables the buffer.
      */
     Optional<Duration> outageBuffer();
+
+    /** Returns how long a buffered webhook is kept, which is zero if the buffer is disabled. */
+    default Duration outageBufferTime() {
+        return outageBuffer().orElse(standbyPolicy() == StandbyPolicy.REJECT ? Duration.ZERO : Duration.ofMinutes(5));
+    }
 
     /**
      * The maximum size of a webhook body, up to 64 MB and 1/16 of the maximum heap size. If unset, it is that share or
@@ -110,10 +116,11 @@ public interface SignalsConfig {
     Duration retention();
 
     /**
-     * The deduplication window for webhooks without an idempotency key. The value cannot exceed
-     * {@code incumbent.signals.retention}. Use 0s to disable it.
+     * How long every webhook without an idempotency key is dropped if it has the body of a stored one, even if it is a
+     * separate event. With 0s, only the resend of a failed request is a duplicate. The value cannot exceed
+     * {@code incumbent.signals.retention}.
      */
-    @WithDefault("5m")
+    @WithDefault("0s")
     Duration bodyWindow();
 
     /** How long a dead-lettered signal and its idempotency key are kept. If unset, they are kept indefinitely. */

@@ -62,7 +62,9 @@ class SignalsSettings {
         checkRetention("incumbent.signals.retention", config.retention(), 7);
         config.deadRetention()
                 .ifPresent(retention -> checkRetention("incumbent.signals.dead-retention", retention, 90));
-        config.outageBuffer().ifPresent(duration -> checkOutageBuffer(duration, config.standbyPolicy()));
+        config.outageBuffer()
+                .filter(duration -> !duration.isZero())
+                .ifPresent(duration -> checkOutageBuffer(duration, config.standbyPolicy()));
     }
 
     private static void checkOutageBuffer(Duration duration, SignalsConfig.StandbyPolicy policy) {

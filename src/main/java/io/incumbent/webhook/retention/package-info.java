@@ -1,2 +1,2 @@
-/** Deletes signals after their retention period. See {@code Retention}. */
+/** Deletes signals and the records of their requests after the retention period. Start with {@code Retention}. */
 package io.incumbent.webhook.retention;

@@ -7,13 +7,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The request headers that are stored with a signal, exactly as they were received.
+ * The request headers that are stored with a signal, exactly as they were received, and its query string.
  *
  * @param text one line per header, in the form {@code name: value}
  */
 public record StoredHeaders(String text) {
 
-    /** Headers that are never stored, because they contain credentials or apply only to a single HTTP exchange. */
+    /** The header in which the query string is stored and delivered. */
+    public static final String QUERY = "Incumbent-Query";
+
+    /** Request headers that are never stored: credentials, those for a single HTTP exchange, and a forged query. */
     private static final Set<String> EXCLUDED = Set.of(
             "authorization",
             "connection",
@@ -23,6 +26,7 @@ public record StoredHeaders(String text) {
             "cookie",
             "expect",
             "host",
+            "incumbent-query",
             "keep-alive",
             "proxy-authorization",
             "set-cookie",

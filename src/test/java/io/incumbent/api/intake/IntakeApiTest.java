@@ -194,8 +194,9 @@ class IntakeApiTest {
                         rejectedSignals,
                         meters,
                         bodyBudget,
+                        System::nanoTime,
                         Duration.ofSeconds(10))
-                .install(router, RunMode.SERVE))) {
+                .install(router, RunMode.SERVE, vertx))) {
             given(at(server.uri()))
                     .body("{}")
                     .post("/signals")

@@ -19,7 +19,6 @@ import static io.incumbent.webhook.intake.ProviderSigner.stripeStyle;
 import static io.incumbent.webhook.intake.ProviderSigner.tokenInBody;
 import static io.incumbent.webhook.intake.ProviderSigner.tokenInHeader;
 import static io.incumbent.webhook.intake.ProviderSigner.tokenInQuery;
-import static io.incumbent.webhook.intake.ProviderSigner.unsigned;
 import static io.incumbent.webhook.intake.ProviderSigner.withSecret;
 import static io.incumbent.webhook.intake.ProviderSigner.withSecretAndUrl;
 import static java.util.stream.Collectors.joining;
@@ -153,7 +152,7 @@ final class ProviderModels {
                                 json("{'event':{'id':'$shared','data':'$data'}}")
                                         .withHeader("X-Webhook-Id", "$unique"))
                         .withRecognizableRetries(),
-                provider("paypal", unsigned(), json("{'id':'$shared','resource':'$data'}")),
+                provider("paypal", tokenInQuery(), json("{'id':'$shared','resource':'$data'}")),
                 // Update IDs belong to one bot, and restart at a random value after an idle week.
                 provider(
                                 "telegram",

@@ -54,10 +54,6 @@ record ProviderSigner(Map<String, String> settings, Consumer<Request> sign) {
         return withSecret(sign).withSetting("public-url", URL);
     }
 
-    static ProviderSigner unsigned() {
-        return new ProviderSigner(Map.of(), _ -> {});
-    }
-
     static ProviderSigner tokenInHeader(String header, String prefix) {
         return withSecret(request -> request.headers.put(header, prefix + SECRET));
     }

@@ -49,7 +49,7 @@ class SignalsSettingsTest {
         "tolerance, -1s, 1ms or more",
         "body-window, 999ms, or from 1s",
         "body-window, -5m, or from 1s",
-        "outage-buffer, 0s, from 5s",
+        "outage-buffer, 4s, from 5s",
         "outage-buffer, 25h, from 5s",
         "retention, 0s, from 1s",
         "retention, -7d, from 1s",

@@ -57,6 +57,22 @@ class RetentionTest {
     }
 
     @Test
+    void deletesOnlyExpiredRequestsOfItsGroup() throws Exception {
+        leader.execute("""
+                INSERT INTO signal_requests (group_name, source, key, body_digest, arrived_at)
+                SELECT group_name, 's', age || n, '', now() - age::interval - n * interval '1 ms'
+                  FROM unnest(ARRAY['orders', 'payments']) AS group_name, unnest(ARRAY['6 days', '8 days']) AS age,
+                       generate_series(1, 600) AS n
+                """);
+
+        new RequestRetention(leader, leader.identity(), IntakeFixture.config(Map.of())).run(_ -> false);
+
+        assertThat(leader.rows("""
+                SELECT DISTINCT concat_ws(' ', group_name, left(key, 6)) FROM signal_requests ORDER BY 1
+                """)).containsExactly("orders 6 days", "payments 6 days", "payments 8 days");
+    }
+
+    @Test
     void appliesSeparateRetentionToDeadLetters() throws Exception {
         insertSignals("done 8 days ago", "orders", 200, "COMPLETED", "now() - interval '8 days'");
         insertSignals("done 3 days ago", "orders", 200, "COMPLETED", "now() - interval '3 days'");

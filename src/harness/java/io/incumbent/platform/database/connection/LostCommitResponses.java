@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.postgresql.PGConnection;
+import org.postgresql.PGStatement;
 
 /**
  * Wraps a pool so that a connection is terminated after a commit has taken effect, but before the caller receives the
@@ -64,7 +65,10 @@ public final class LostCommitResponses {
 
     private PreparedStatement wrap(PreparedStatement statement, Connection connection) {
         return proxy(PreparedStatement.class, statement, (method, result) -> {
-            if (includesAutocommit && method.startsWith("execute") && connection.getAutoCommit()) {
+            if (method.startsWith("execute")
+                    && (connection.getAutoCommit()
+                            ? includesAutocommit
+                            : statement.unwrap(PGStatement.class).toString().endsWith("COMMIT"))) {
                 maybeDropResponse(connection);
             }
             return result;

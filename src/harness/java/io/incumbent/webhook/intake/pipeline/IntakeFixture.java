@@ -15,13 +15,11 @@ import io.incumbent.webhook.intake.buffer.TestBuffers;
 import io.incumbent.webhook.intake.parse.SignalRequests;
 import io.incumbent.webhook.intake.parse.TestParser;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
-import io.incumbent.webhook.intake.resend.Confirmations;
-import io.incumbent.webhook.intake.resend.RequestTable;
-import io.incumbent.webhook.intake.resend.ResendFilter;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;
+import io.incumbent.webhook.intake.write.Confirmations;
 import io.incumbent.webhook.intake.write.PendingSignal;
 import io.incumbent.webhook.intake.write.RecoveryDelay;
 import io.incumbent.webhook.intake.write.SignalWriter;
@@ -60,26 +58,25 @@ public final class IntakeFixture {
         wakeup.onSignalsDue(wakeups::incrementAndGet);
         Ticker ticker = () -> System.nanoTime() + skippedNanos.get();
         var loops = new Loops(System::nanoTime, meters);
-        var requests = new RequestTable(leadership.identity());
-        confirmations = new Confirmations(leadership.connections(), requests, ticker, loops);
         var recovery = new RecoveryDelay(leadership, ticker);
-        var resends = new ResendFilter(requests, confirmations);
-        writer = TestWriters.newWriter(leadership, config, resends, recovery, wakeup, intakeMeters, meters, ticker);
+        var writers = TestWriters.newWriters(leadership, config, recovery, wakeup, intakeMeters, meters, ticker, loops);
+        writer = writers.signals();
+        confirmations = writers.confirmations();
         var rejections = new RejectedSignals(meters, ticker, (_, _) -> {});
         flusher = TestBuffers.newFlusher(writer, recovery, rejections, intakeMeters, config, ticker, loops);
         var buffered = TestBuffers.newIntake(flusher, config, ticker);
-        intake = new IntakePipeline(
-                parser.parser,
+        var router = new SignalRouter(
                 leadership,
                 new SignalIds(),
-                intakeMeters,
                 writer,
                 buffered,
                 flusher,
                 confirmations,
+                rejections,
                 config,
                 ticker,
                 loops);
+        intake = new IntakePipeline(parser.parser, router, intakeMeters, rejections, config, loops);
     }
 
     public static IntakeFixture of(FencedTestLeadership leadership, Map<String, String> settings) {

@@ -23,6 +23,7 @@ import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import org.jboss.logging.Logger.Level;
 
 /**
@@ -108,7 +109,7 @@ public class BufferFlusher {
 
     private void flush() {
         try {
-            buffer.removeExpired(config.outageBuffer().orElseThrow())
+            buffer.removeExpired(config.outageBufferTime())
                     .forEach(entry -> drop(entry, EXPIRED, new IntakeResult.Unavailable()));
             var batch = buffer.nextBatch(config.batchSize());
             if (!batch.isEmpty()) {
@@ -129,10 +130,12 @@ public class BufferFlusher {
                 .toList();
         writer.write(attempts); // Removes each entry from the buffer unless its attempt fails.
 
-        var source = batch.getFirst().source();
-        if (batch.stream().noneMatch(buffer::contains)) {
-            buffer.recordSuccess(source);
-        } else {
+        var failedSources =
+                batch.stream().filter(buffer::contains).map(Entry::source).collect(Collectors.toSet());
+        if (failedSources.isEmpty()) {
+            buffer.recordSuccess(batch.getFirst().source()); // A source that is being retried has a batch to itself.
+        }
+        for (var source : failedSources) {
             recovery.recordFailedWrite();
             // The senders that are still waiting get an error, but their entries stay in the buffer.
             for (var waiting : buffer.recordFailure(source)) {

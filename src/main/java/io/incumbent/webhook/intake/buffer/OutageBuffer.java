@@ -36,6 +36,7 @@ final class OutageBuffer<T> {
      * @param digest the digest of the body. Entries with the same source, key and digest are copies of one signal.
      *     The digest is empty if the key is derived from the body. Entries without a digest never count as copies,
      *     because whether they are duplicates also depends on how far apart they arrived.
+     * @param ordered whether the signal has an ordering key
      * @param bytes an upper estimate of the heap that the entry uses
      * @param age measures the time since the webhook arrived
      * @param request the data that is needed to store the signal and respond to its sender
@@ -45,6 +46,7 @@ final class OutageBuffer<T> {
             String source,
             String key,
             Optional<String> digest,
+            boolean ordered,
             int bytes,
             Supplier<Duration> age,
             T request) {}
@@ -123,16 +125,18 @@ final class OutageBuffer<T> {
     }
 
     /**
-     * Returns the oldest entries of one source without removing them. Sources that are waiting to retry are skipped, so
-     * they do not delay the others. If only such sources remain, blocks for up to the retry interval and returns none.
+     * Returns the oldest entries without removing them. Sources that are waiting to retry are skipped, so they do not
+     * delay the others. If only such sources remain, blocks for up to the retry interval and returns none.
      */
     synchronized List<Entry<T>> nextBatch(int maxSize) throws InterruptedException {
         long now = ticker.nanos();
         for (var entry : entries.values()) {
             var retryTime = retryTimes.get(entry.source());
-            if (retryTime == null || retryTime.hasPassed(now)) {
-                // Retry with a single entry, in case the batch was too large for the transaction timeout.
-                return oldestOf(entry.source(), retryTime == null ? maxSize : 1);
+            if (retryTime == null) {
+                return batchFrom(entry, maxSize);
+            }
+            if (retryTime.hasPassed(now)) {
+                return List.of(entry); // Retry with a single entry, in case the batch was too large or it is at fault.
             }
         }
         if (!entries.isEmpty()) {
@@ -141,20 +145,25 @@ final class OutageBuffer<T> {
         return List.of();
     }
 
-    private List<Entry<T>> oldestOf(String source, int maxSize) {
+    /** Several sources can share a batch, unless it has an ordering key, because the order is locked per source. */
+    private List<Entry<T>> batchFrom(Entry<T> first, int maxSize) {
         var batch = new ArrayList<Entry<T>>();
-        var keys = new HashSet<String>();
+        var keys = new HashSet<List<String>>();
         long bytes = 0;
         for (var entry : entries.values()) {
-            if (entry.source().equals(source)) {
-                // End the batch at a repeated key. Within one batch, identical bodies would count as duplicates, no
-                // matter how far apart they arrived.
-                if (batch.size() == maxSize || bytes >= BatchQueue.MAX_BATCH_BYTES || !keys.add(entry.key())) {
-                    break;
-                }
-                batch.add(entry);
-                bytes += entry.bytes();
+            if (first.ordered() ? !entry.source().equals(first.source()) : retryTimes.containsKey(entry.source())) {
+                continue;
             }
+            // End the batch at a repeated key. Within one batch, identical bodies would count as duplicates, no matter
+            // how far apart they arrived.
+            if (batch.size() == maxSize
+                    || bytes >= BatchQueue.MAX_BATCH_BYTES
+                    || (entry.ordered() && !first.ordered())
+                    || !keys.add(List.of(entry.source(), entry.key()))) {
+                break;
+            }
+            batch.add(entry);
+            bytes += entry.bytes();
         }
         return batch;
     }

@@ -82,10 +82,11 @@ final class BodyParser {
     }
 
     /** Verifies the secret in a body that is not stored, such as that of a verification challenge. */
-    static void verifySecret(SignalBody body, BodySecret secret) {
-        if (secret.verifyAndRedact(body).isEmpty()) {
+    static void verifySecret(IntakeRequest request, BodySecret secret) {
+        if (secret.verifyAndRedact(request.body()).isEmpty()) {
             throw invalidSecret(secret);
         }
+        request.head().authenticated().set(true);
     }
 
     private SignalBody verifyAndRedact(IntakeRequest request, BodySecret secret) throws JsonSyntaxException {

@@ -2,7 +2,9 @@ package io.incumbent.webhook.intake.parse;
 
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
+import io.incumbent.webhook.intake.source.Credentials;
 import io.incumbent.webhook.intake.source.Handshake;
+import io.incumbent.webhook.intake.source.RetryBehavior;
 import io.incumbent.webhook.intake.source.Source;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +19,17 @@ import java.util.Optional;
 public record ResolvedSource(
         Optional<Source> settings,
         SenderAuthentication authentication,
+        Credentials credentials,
         boolean nameAllowed,
         StandbyPolicy standbyPolicy) {
 
-    /** Returns whether the sender retries a rejected request, which is assumed unless it is configured otherwise. */
+    public RetryBehavior retryBehavior() {
+        return settings.map(Source::retryBehavior).orElse(RetryBehavior.OF_API_CLIENT);
+    }
+
+    /** Returns whether the sender is known to retry a rejected request. */
     public boolean retries() {
-        return settings.isEmpty() || settings.get().retryBehavior().retries();
+        return retryBehavior().retries();
     }
 
     /** Returns whether an instance other than the leader may store the source's signals. */

@@ -1,21 +1,28 @@
 package io.incumbent.webhook.intake.parse;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 
+import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.JsonValue;
+import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.request.RequestIds;
 import io.incumbent.webhook.intake.request.RequestValues;
+import io.incumbent.webhook.intake.row.Fingerprint;
 import io.incumbent.webhook.intake.row.KeyText;
 import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.source.EventId;
+import io.incumbent.webhook.intake.source.Resends;
 import io.incumbent.webhook.intake.source.RetryBehavior;
 import io.incumbent.webhook.intake.source.Source;
+import io.incumbent.webhook.signal.SignalIds;
 import io.quarkus.runtime.configuration.ConfigurationException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -25,8 +32,7 @@ import java.util.regex.Pattern;
 /**
  * Extracts the idempotency key and the ordering key of a signal from its request.
  *
- * @param bodyWindow the deduplication window for requests without a key, which are matched by body. If it is zero,
- *     every such request is a new signal.
+ * @param bodyWindow how long every request without a key is matched by its body. If it is zero, only resends are.
  * @param keyPointer the location of the idempotency key in the body, if configured. A key header takes precedence.
  * @param orderingPointer the location of the ordering key in the body, if configured
  */
@@ -34,7 +40,8 @@ record SignalKeys(
         Duration bodyWindow,
         Optional<JsonPointer> keyPointer,
         Optional<JsonPointer> orderingPointer,
-        RequestIds requestIds) {
+        RequestIds requestIds,
+        SignalIds uniqueIds) {
 
     private static final int MAX_REPORTED_VALUES = 3;
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
@@ -51,19 +58,19 @@ record SignalKeys(
                 config.bodyWindow(),
                 config.keyPointer().map(text -> JsonPointer.of("incumbent.signals.key-pointer", text)),
                 config.orderingPointer().map(text -> JsonPointer.of("incumbent.signals.ordering-pointer", text)),
-                new RequestIds());
+                new RequestIds(),
+                new SignalIds());
     }
 
     /**
-     * Returns the idempotency key of a request. The provider's event ID takes precedence over any other key.
+     * Returns the idempotency key that a request contains. The provider's event ID takes precedence over any other key.
      *
-     * @param source the source's settings, or empty if it is not configured by name
      * @throws InvalidRequestException if a key header is invalid
      */
-    SignalKey idempotencyKey(IntakeRequest request, RequestValues values, byte[] digest, Optional<Source> source) {
-        return source.flatMap(settings -> eventKey(settings, values))
-                .or(() -> explicitKey(request, values.body(), source))
-                .orElseGet(() -> generatedKey(request, digest, source.map(Source::retryBehavior)));
+    Optional<SignalKey> suppliedKey(IntakeRequest request, RequestValues values, ResolvedSource source) {
+        return source.settings()
+                .flatMap(settings -> eventKey(settings, values))
+                .or(() -> explicitKey(request, values.body(), source.retryBehavior()));
     }
 
     private static Optional<SignalKey> eventKey(Source source, RequestValues values) {
@@ -72,7 +79,7 @@ record SignalKeys(
                 .map(id -> SignalKey.ofEventId(id, source.retryBehavior().bodyMayDiffer()));
     }
 
-    private Optional<SignalKey> explicitKey(IntakeRequest request, Optional<JsonValue> body, Optional<Source> source) {
+    private Optional<SignalKey> explicitKey(IntakeRequest request, Optional<JsonValue> body, RetryBehavior behavior) {
         var webhookId = findKeyHeader(request, StandardWebhooks.ID_HEADER);
         if (webhookId.isPresent()) {
             return Optional.of(SignalKey.explicit(checkLength(webhookId.get(), StandardWebhooks.ID_HEADER)));
@@ -81,25 +88,40 @@ record SignalKeys(
         if (header.isPresent()) {
             return Optional.of(SignalKey.explicit(checkLength(unquote(header.get()), IDEMPOTENCY_KEY)));
         }
-        // A provider that resends requests may leave a placeholder such as {{timenow}} unexpanded. Such a key is
-        // ignored, because different events would share it.
-        boolean providerResends =
-                source.flatMap(settings -> settings.retryBehavior().resends()).isPresent();
+        // A provider with a schedule may leave a placeholder such as {{timenow}} unexpanded. Such a key is ignored,
+        // because different events would share it.
+        boolean hasSchedule = behavior.resends().orElse(null) instanceof Resends.Scheduled;
         return body.flatMap(value -> findInBody(keyPointer, value))
-                .filter(key -> !providerResends || !EventId.hasPlaceholder(key))
+                .filter(key -> !hasSchedule || !EventId.hasPlaceholder(key))
                 .map(SignalKey::explicit);
     }
 
-    private SignalKey generatedKey(IntakeRequest request, byte[] digest, Optional<RetryBehavior> behavior) {
-        var window = behavior.flatMap(RetryBehavior::bodyWindow).orElse(bodyWindow);
+    /**
+     * Returns the key for a request that contains none.
+     *
+     * @param query the query string as it is stored
+     */
+    SignalKey generatedKey(
+            IntakeRequest.Head head, String source, byte[] bodyDigest, String query, RetryBehavior behavior) {
+        var window = behavior.bodyWindow().orElse(bodyWindow);
         if (window.isPositive()) {
-            return SignalKey.ofBody(digest, window);
+            return SignalKey.ofBody(bodyDigest, window);
         }
-        return requestIds
-                .find(request.head().headers())
+        var digest = query.isEmpty() ? bodyDigest : digestOf(bodyDigest, query);
+        var key = behavior.requestIdHeader()
+                .flatMap(name -> head.values().firstNonBlank(new Location.Header(name)))
+                .or(() -> requestIds.find(head.headers()))
                 .map(id -> SignalKey.ofRequestId(id, digest))
-                .orElseGet(SignalKey::unique)
-                .withResends(behavior.flatMap(RetryBehavior::resends));
+                .orElseGet(() -> SignalKey.generated(uniqueIds.next())); // Ascending keys are cheaper to index.
+        return behavior.resends()
+                .map(resends -> key.withFingerprint(new Fingerprint(source, ByteBuffer.wrap(digest), resends)))
+                .orElse(key);
+    }
+
+    private static byte[] digestOf(byte[] bodyDigest, String query) {
+        var digest = Sha256.newDigest();
+        digest.update(bodyDigest);
+        return digest.digest(query.getBytes(US_ASCII));
     }
 
     Optional<String> orderingKey(JsonValue body) {

@@ -10,10 +10,15 @@ import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.source.Handshake;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.signal.SignalBody;
+import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
 import io.quarkus.runtime.Startup;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Turns a webhook request into a signal by authenticating the sender, parsing the body and extracting the keys.
@@ -23,6 +28,8 @@ import java.util.Optional;
 @Startup // Rejects an invalid configuration at startup rather than on the first request.
 @Singleton
 public class SignalParser {
+
+    private static final Optional<String> JSON = Optional.of("application/json");
 
     private final SourceResolver sources;
     private final SignalKeys keys;
@@ -54,20 +61,59 @@ public class SignalParser {
         var values = content.value().isEmpty()
                 ? bodies.parseValues(request)
                 : new RequestValues(head.headers(), head.query(), content.value(), FormData.EMPTY);
+        var query = queryToStore(head, source);
+        // An unconfigured source accepts only JSON, but its content type is delivered if the signal has stored headers.
+        var contentType = settings.isEmpty() && !query.isEmpty() ? JSON : head.contentType();
         return new NewSignal(
                 sourceName,
-                keys.idempotencyKey(request, values, digest, settings),
+                keys.suppliedKey(request, values, source)
+                        .orElseGet(() -> keys.generatedKey(head, sourceName, digest, query, source.retryBehavior())),
                 digest,
                 values.body().flatMap(keys::orderingKey),
-                head.contentType(),
+                contentType,
                 TraceContext.of(
                         head.headers().apply(TraceContext.TRACEPARENT),
                         head.headers().apply(TraceContext.TRACESTATE)),
-                settings.map(configured ->
-                        configured.headersToStore(head.allHeaders().get())),
+                headersToStore(head, settings, query),
                 content.isEmbeddableJson(),
                 source.standbyMayStore(),
                 content.body());
+    }
+
+    private static String queryToStore(IntakeRequest.Head head, ResolvedSource source) {
+        var query = head.values().queryString();
+        return query.isEmpty()
+                ? query
+                : source.credentials().removeFrom(query.substring(1), head.namedInPath() ? Set.of() : Set.of("source"));
+    }
+
+    private static Optional<StoredHeaders> headersToStore(
+            IntakeRequest.Head head, Optional<Source> settings, String query) {
+        if (settings.isEmpty() && query.isEmpty()) {
+            return Optional.empty();
+        }
+        var headers = new ArrayList<Map.Entry<String, String>>();
+        settings.ifPresent(
+                source -> headers.addAll(source.headersToStore(head.allHeaders().get())));
+        if (!query.isEmpty()) {
+            headers.add(Map.entry(StoredHeaders.QUERY, query));
+        }
+        return Optional.of(StoredHeaders.of(headers));
+    }
+
+    /** Returns whether a request that will not be stored has a valid token, secret or signature. */
+    public boolean isAuthenticated(IntakeRequest request, ResolvedSource source) {
+        try {
+            authenticate(request, source, () -> bodies.parseValues(request));
+            return request.head().authenticated().get();
+        } catch (InvalidRequestException _) {
+            return false;
+        }
+    }
+
+    private static void authenticate(IntakeRequest request, ResolvedSource source, Supplier<RequestValues> values) {
+        source.authentication().check(request, values);
+        source.settings().flatMap(Source::secretInBody).ifPresent(secret -> BodyParser.verifySecret(request, secret));
     }
 
     /**
@@ -85,10 +131,7 @@ public class SignalParser {
                 .filter(candidate -> candidate.matches("POST", values))
                 .findFirst();
         if (handshake.isPresent() && handshake.get().isAuthenticated()) {
-            source.authentication().check(request, () -> values);
-            source.settings()
-                    .flatMap(Source::secretInBody)
-                    .ifPresent(secret -> BodyParser.verifySecret(request.body(), secret));
+            authenticate(request, source, () -> values);
         }
         return handshake.map(matched -> new IntakeResult.Challenged(matched.replyTo(values)));
     }
@@ -102,7 +145,7 @@ public class SignalParser {
                 SignalKey.explicit(key),
                 document.digest(body.bytes()),
                 keys.orderingKey(document.value()),
-                Optional.of("application/json"),
+                JSON,
                 /* trace= */ Optional.empty(),
                 /* headers= */ Optional.empty(),
                 document.isEmbeddable(),

@@ -3,6 +3,7 @@ package io.incumbent.webhook.intake.parse;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.SignalsConfig.Authentication;
+import io.incumbent.webhook.intake.source.Credentials;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.quarkus.runtime.configuration.ConfigUtils;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Determines the source of a webhook request. This class is thread-safe. */
 @Singleton
@@ -36,14 +38,27 @@ public class SourceResolver {
         boolean signatureOmitsName = config.authentication().equals(Optional.of(Authentication.STANDARD_WEBHOOKS));
         boolean anyNameAllowed = !signatureOmitsName || config.unsignedSource();
         var policy = config.standbyPolicy();
+        var shared = new Credentials(
+                Stream.of(config.secrets(), config.bearerTokens())
+                        .flatMap(Optional::stream)
+                        .flatMap(List::stream)
+                        .toList(),
+                List.of());
         this.settingsByName = sources;
-        this.unconfigured = new ResolvedSource(Optional.empty(), defaultAuthentication, anyNameAllowed, policy);
+        this.unconfigured = new ResolvedSource(Optional.empty(), defaultAuthentication, shared, anyNameAllowed, policy);
         sources.forEach((name, source) -> {
             var authentication = source.authentication()
                     .map(method -> SenderAuthentication.of(method, config.tolerance(), clock))
                     .orElse(defaultAuthentication);
             boolean nameAllowed = anyNameAllowed || source.authentication().isPresent();
-            configured.put(name, new ResolvedSource(Optional.of(source), authentication, nameAllowed, policy));
+            configured.put(
+                    name,
+                    new ResolvedSource(
+                            Optional.of(source),
+                            authentication,
+                            source.credentials().plus(shared),
+                            nameAllowed,
+                            policy));
         });
     }
 

@@ -60,6 +60,17 @@ final class AdmissionLimit {
             return System.nanoTime() - startNanos;
         }
 
+        /** Returns whether the response is a success, or can still be one. After a pause, it is about to time out. */
+        boolean canSucceed() {
+            return switch (response.state()) {
+                case RUNNING -> !deadline.hasPassed(System.nanoTime());
+                case SUCCESS ->
+                    response.resultNow() instanceof IntakeResult.Accepted
+                            || response.resultNow() instanceof IntakeResult.Duplicate;
+                case FAILED, CANCELLED -> false;
+            };
+        }
+
         @Override
         public CompletableFuture<IntakeResult> response() {
             return response;

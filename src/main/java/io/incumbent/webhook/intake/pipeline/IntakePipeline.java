@@ -1,31 +1,20 @@
 package io.incumbent.webhook.intake.pipeline;
 
-import io.incumbent.election.Leadership;
 import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.loop.Loops;
-import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.SignalsConfig;
-import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
-import io.incumbent.webhook.intake.buffer.BufferFlusher;
-import io.incumbent.webhook.intake.buffer.BufferedIntake;
 import io.incumbent.webhook.intake.parse.InvalidRequestException;
 import io.incumbent.webhook.intake.parse.ResolvedSource;
 import io.incumbent.webhook.intake.parse.SignalParser;
+import io.incumbent.webhook.intake.parse.SourceResolver;
 import io.incumbent.webhook.intake.pipeline.AdmissionLimit.Ticket;
-import io.incumbent.webhook.intake.resend.Confirmations;
-import io.incumbent.webhook.intake.resend.RequestTable;
-import io.incumbent.webhook.intake.row.NewSignal;
-import io.incumbent.webhook.intake.row.SignalRow;
-import io.incumbent.webhook.intake.write.PendingSignal;
-import io.incumbent.webhook.intake.write.SignalWriter;
-import io.incumbent.webhook.signal.SignalIds;
+import io.incumbent.webhook.intake.rejection.RejectedSignals;
+import io.incumbent.webhook.intake.rejection.RejectedSignals.Rejection;
 import jakarta.inject.Singleton;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -61,52 +50,34 @@ public class IntakePipeline implements Intake {
      */
     private static final int MAX_PENDING_VERIFICATIONS = 512;
 
-    /** How long a shutdown waits for the outage buffer. This fits in the margin of the Helm chart's grace period. */
-    private static final Duration FINAL_FLUSH_TIMEOUT = Duration.ofSeconds(3);
+    /** A request that is not admitted is authenticated on the event loop, if that costs about as much as reading it. */
+    private static final int MAX_INLINE_AUTHENTICATION_BYTES = 256 * 1024;
 
     private final SignalParser parser;
-    private final Leadership leadership;
-    private final SignalIds ids;
+    private final SignalRouter router;
     private final IntakeMeters meters;
-    private final BufferedIntake buffered;
-    private final BufferFlusher flusher;
-    private final Confirmations confirmations;
-    private final Ticker ticker;
-    private final boolean standbyAsksForRetry;
+    private final RejectedSignals rejections;
     private final AdmissionLimit admission;
-    private final BatchQueue<PendingSignal> writeQueue;
     private final BatchQueue<Runnable> parseQueue;
     private final BatchQueue<Runnable> verifyQueue;
     private final Semaphore verificationSlots;
 
     IntakePipeline(
             SignalParser parser,
-            Leadership leadership,
-            SignalIds ids,
+            SignalRouter router,
             IntakeMeters meters,
-            SignalWriter writer,
-            BufferedIntake buffered,
-            BufferFlusher flusher,
-            Confirmations confirmations,
+            RejectedSignals rejections,
             SignalsConfig config,
-            Ticker ticker,
             Loops loops) {
         this.parser = parser;
-        this.leadership = leadership;
-        this.ids = ids;
+        this.router = router;
         this.meters = meters;
-        this.buffered = buffered;
-        this.flusher = flusher;
-        this.confirmations = confirmations;
-        this.ticker = ticker;
-        this.standbyAsksForRetry = config.standbyPolicy() == StandbyPolicy.RETRY;
+        this.rejections = rejections;
         this.admission =
                 new AdmissionLimit(config.maxWaiting(), Runtime.getRuntime().maxMemory() / BODY_HEAP_DIVISOR, meters);
         // Platform threads keep making progress even if large bodies occupy all carrier threads of the virtual threads.
         var threads = Executors.newCachedThreadPool(
                 Thread.ofPlatform().daemon().name("intake-", 0).factory());
-        this.writeQueue = new BatchQueue<>(
-                "intake", config.writers(), config.batchSize(), PendingSignal::bodySize, writer::write, threads, loops);
         int parserThreads = parserThreadCount(config.maxBodyBytes());
         this.parseQueue = taskQueue("intake-parse", parserThreads, threads, loops);
         // A separate queue keeps a flood of forged signatures from delaying the large bodies of other sources.
@@ -139,16 +110,9 @@ public class IntakePipeline implements Intake {
         } catch (InvalidRequestException e) {
             return Optional.of(e.result());
         }
-        boolean mustRetry = standbyAsksForRetry && !storesAllSignals() && !source.standbyMayStore();
-        return mustRetry ? Optional.of(new IntakeResult.Rejected(RejectReason.NOT_LEADER)) : Optional.empty();
-    }
-
-    /**
-     * Returns whether this instance stores signals as the leader does. Load balancers apply a handover with a delay, so
-     * the former leader and its successor also store signals, instead of asking senders to retry.
-     */
-    private boolean storesAllSignals() {
-        return leadership.term().isPresent() || (standbyAsksForRetry && leadership.isHandingOver());
+        return router.asksForRetry(source)
+                ? Optional.of(new IntakeResult.Rejected(RejectReason.NOT_LEADER))
+                : Optional.empty();
     }
 
     @Override
@@ -156,9 +120,9 @@ public class IntakePipeline implements Intake {
         int bytes = request.body().bytes().length;
         boolean isSmall = bytes <= MAX_INLINE_PARSE_BYTES;
         meters.recordBodySize(bytes);
-        var ticket = admission.admit(bytes, flusher.retainedBytes(), buffered.covers(source));
+        var ticket = router.admit(admission, bytes, source);
         if (ticket.isDone()) { // A request that is not admitted gets a ticket that already has its response.
-            ticket.complete(new IntakeResult.Overloaded());
+            rejectAsOverloaded(request, source, ticket);
         } else if (source.isExpensiveToVerify()) {
             queueVerification(request, source, ticket, isSmall ? verifyQueue : parseQueue);
         } else if (isSmall) {
@@ -169,10 +133,24 @@ public class IntakePipeline implements Intake {
         return ticket.response();
     }
 
+    private void rejectAsOverloaded(IntakeRequest request, ResolvedSource source, Ticket ticket) {
+        if (!source.retries()) {
+            boolean cheap =
+                    !source.isExpensiveToVerify() && request.body().bytes().length <= MAX_INLINE_AUTHENTICATION_BYTES;
+            boolean authenticated =
+                    request.head().authenticated().get() || (cheap && parser.isAuthenticated(request, source));
+            rejections.recordUnretried(
+                    Rejection.OVERLOADED,
+                    SourceResolver.firstName(request.head().sourceNames()),
+                    authenticated);
+        }
+        ticket.complete(new IntakeResult.Overloaded());
+    }
+
     private void queueVerification(
             IntakeRequest request, ResolvedSource source, Ticket ticket, BatchQueue<Runnable> queue) {
         if (!verificationSlots.tryAcquire()) {
-            ticket.complete(new IntakeResult.Overloaded());
+            rejectAsOverloaded(request, source, ticket);
             return;
         }
         queue.add(() -> {
@@ -181,12 +159,9 @@ public class IntakePipeline implements Intake {
         });
     }
 
-    /**
-     * Skips a request that timed out in a queue, because its sender will retry. A source whose signals a standby may
-     * store is the exception: its sender might never retry, so the request is still processed.
-     */
+    /** Skips a request that timed out in a queue, if its sender will retry and the policy is not to store it anyway. */
     private void processUnlessTimedOut(IntakeRequest request, ResolvedSource source, Ticket ticket) {
-        if (ticket.isDone() && !source.standbyMayStore()) {
+        if (ticket.isDone() && source.retries() && !source.standbyMayStore()) {
             ticket.complete(new IntakeResult.Unavailable()); // The response has been sent; this frees the ticket.
         } else {
             process(request, source, ticket);
@@ -200,39 +175,13 @@ public class IntakePipeline implements Intake {
             if (challenge.isPresent()) {
                 ticket.complete(challenge.get());
             } else {
-                queueSignal(parser.parse(request, source), request, source, ticket);
+                router.route(parser.parse(request, source), request, source, ticket);
             }
         } catch (InvalidRequestException e) {
             ticket.complete(e.result());
         } catch (RuntimeException | Error e) {
             ticket.fail(e);
         }
-    }
-
-    private void queueSignal(NewSignal signal, IntakeRequest request, ResolvedSource source, Ticket ticket) {
-        // If a provider resends a request without a stable key, the resend can be recognized only by its timing and by
-        // whether the earlier request got a success response. Both are therefore recorded.
-        boolean mayBeResend = signal.key().resends().isPresent();
-        if (mayBeResend) {
-            var key = RequestTable.RequestKey.of(signal);
-            var _ = request.successSent().thenRun(() -> confirmations.add(key));
-        }
-        if (buffered.covers(source)) {
-            var authenticated = request.head().authenticated();
-            buffered.add(ids.next(), signal, arrivalNanos(ticket), ticket, authenticated.get());
-        } else if (signal.standbyMayStore() || storesAllSignals()) {
-            var row = mayBeResend
-                    ? new SignalRow(
-                            ids.next(), signal, new SignalRow.Arrival(arrivalNanos(ticket), /* buffered= */ false))
-                    : new SignalRow(ids.next(), signal);
-            writeQueue.add(new PendingSignal(row, ticket));
-        } else {
-            ticket.complete(new IntakeResult.Rejected(RejectReason.NOT_LEADER));
-        }
-    }
-
-    private long arrivalNanos(Ticket ticket) {
-        return ticker.nanos() - ticket.elapsedNanos();
     }
 
     /** Blocks until every request in progress has a response. */
@@ -242,8 +191,6 @@ public class IntakePipeline implements Intake {
 
     /** Makes a final, time-limited attempt to store the buffered signals and the confirmations, and drops the rest. */
     public void stop() throws InterruptedException {
-        var deadline = Deadline.after(FINAL_FLUSH_TIMEOUT, ticker.nanos());
-        flusher.stop(FINAL_FLUSH_TIMEOUT);
-        confirmations.stop(deadline);
+        router.stop();
     }
 }

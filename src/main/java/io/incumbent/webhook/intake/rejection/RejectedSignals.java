@@ -21,8 +21,8 @@ import org.jboss.logging.Logger.Level;
 
 /**
  * Counts and logs webhooks that were not stored and that their senders are unlikely to retry, because the response
- * reported a client error or a duplicate. At most one line per minute is logged for each reason. This class also
- * reports the webhooks that the outage buffer drops.
+ * reported a client error or a duplicate, or because the sender is not known to retry at all. At most one line per
+ * minute is logged for each reason. This class also reports the webhooks that the outage buffer drops.
  */
 @Singleton
 public class RejectedSignals {
@@ -38,6 +38,8 @@ public class RejectedSignals {
         CONFLICT,
         EQUAL_BODY, // The request has no idempotency key, and was treated as a duplicate because of its body.
         REJECTED, // This instance is not the leader.
+        OVERLOADED, // This and the next reason apply only to a sender that is not known to retry.
+        UNAVAILABLE,
         BUFFER_FULL,
         BUFFER_EXPIRED,
         BUFFER_SHUTDOWN;
@@ -46,8 +48,16 @@ public class RejectedSignals {
         private boolean isLoss() {
             return switch (this) {
                 case UNAUTHENTICATED, CLOSED, EQUAL_BODY, REJECTED -> false;
-                case MALFORMED, TOO_SLOW, TOO_LARGE, ENCODED, CONFLICT, BUFFER_FULL, BUFFER_EXPIRED, BUFFER_SHUTDOWN ->
-                    true;
+                case MALFORMED,
+                        TOO_SLOW,
+                        TOO_LARGE,
+                        ENCODED,
+                        CONFLICT,
+                        OVERLOADED,
+                        UNAVAILABLE,
+                        BUFFER_FULL,
+                        BUFFER_EXPIRED,
+                        BUFFER_SHUTDOWN -> true;
             };
         }
 
@@ -58,6 +68,13 @@ public class RejectedSignals {
 
     /** Describes why a webhook was not stored. The detail is logged, so it must not contain a token or body content. */
     public record Rejection(Reason reason, String detail) {
+
+        public static final Rejection OVERLOADED = new Rejection(
+                Reason.OVERLOADED, "Too many webhooks are in progress, and the sender is not known to retry.");
+        public static final Rejection UNAVAILABLE = new Rejection(
+                Reason.UNAVAILABLE,
+                "PostgreSQL did not confirm the write, and the sender is not known to retry. The outage buffer does not"
+                        + " apply; see incumbent.signals.outage-buffer.");
 
         /** Returns the rejection that corresponds to the HTTP status code of an error response. */
         public static Rejection of(int status, String detail) {
@@ -82,7 +99,7 @@ public class RejectedSignals {
                         IntakeResult.Unavailable _,
                         IntakeResult.Challenged _ -> Optional.empty();
                 case IntakeResult.Duplicate(var id, var matchedBy) ->
-                    matchedBy == MatchedBy.KEY
+                    matchedBy != MatchedBy.BODY
                             ? Optional.empty()
                             : rejection(
                                     Reason.EQUAL_BODY,
@@ -175,6 +192,17 @@ public class RejectedSignals {
         message = message.withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
         // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
         limitedLog.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.label(), message, null);
+    }
+
+    /** Records a webhook whose sender has been asked to retry, but is not known to do so. */
+    public void recordUnretried(Rejection rejection, String source, boolean authenticated) {
+        var reason = rejection.reason();
+        count(reason, source, authenticated);
+        var message = LogMessage.of("signal not taken")
+                .with("reason", reason.label())
+                .withQuoted("source", sanitize(source))
+                .withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
+        limitedLog.log(Level.WARN, reason.label(), message, null);
     }
 
     /** Records a webhook that the outage buffer has dropped. Logs its key, so that a resend can be requested. */

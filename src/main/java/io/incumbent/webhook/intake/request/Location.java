@@ -51,6 +51,11 @@ public sealed interface Location {
         return this instanceof Header(var name) && name.equalsIgnoreCase(headerName);
     }
 
+    /** Returns whether this location is the query parameter with the given case-insensitive name. */
+    default boolean isQueryParameter(String parameterName) {
+        return this instanceof QueryParameter(var name) && name.equalsIgnoreCase(parameterName);
+    }
+
     /** Describes this location for an error message. */
     default String describe() {
         return switch (this) {

@@ -21,7 +21,7 @@ public record RequestValues(
         FormData form) {
 
     /** A longer field counts as missing. This limits memory use, since values are copied and escaped several times. */
-    private static final int MAX_FIELD_LENGTH = 65_536;
+    public static final int MAX_FIELD_LENGTH = 65_536;
 
     /**
      * Returns all values at a location. The pointer of a body field may select every element of an array with a

@@ -1,160 +1,112 @@
 package io.incumbent.webhook.intake.resend;
 
-import io.incumbent.webhook.intake.resend.RequestTable.Body;
-import io.incumbent.webhook.intake.resend.RequestTable.RecordedRequest;
-import io.incumbent.webhook.intake.resend.RequestTable.RequestKey;
-import io.incumbent.webhook.intake.row.SignalArrival;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.intake.row.SignalRow;
-import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
+import io.incumbent.webhook.intake.source.Resends;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /**
- * Detects duplicates from providers that resend webhooks without an event ID. Every such request is recorded, and
- * {@link ResendMatcher} groups identical ones into events. A request becomes a signal only if an event still lacks one.
- * Identical signals are interchangeable, so the n-th signal stands for the n-th event, whichever request stored it.
+ * Detects duplicates among the requests that have no idempotency key. Every such request is recorded, and identical
+ * ones are grouped into events. A request becomes a signal only if its event lacks one.
+ *
+ * <p>The methods that return a plan lock the requests' bodies for the transaction. The caller must carry out the plan
+ * in that transaction.
  */
 @Singleton
 public class ResendFilter {
-    /** Far more identical requests than a provider sends. Beyond this number, each one is stored as a new signal. */
+
+    /** Bounds the work for one body. A request that is further from the first open one is stored as a new signal. */
     private static final int MAX_RELATED_REQUESTS = 4096;
 
-    /**
-     * The decisions for a batch.
-     *
-     * @param duplicates maps the ID of each row that must not be inserted to the ID of its signal
-     * @param earlierArrivals the signals whose time of arrival must be moved back to when their event began
-     */
-    public record Result(Map<UUID, UUID> duplicates, List<SignalArrival> earlierArrivals) {}
-
     private final RequestTable table;
-    private final Confirmations confirmations;
+    private final OpenRequests openRequests;
 
-    public ResendFilter(RequestTable table, Confirmations confirmations) {
+    public ResendFilter(RequestTable table, OpenRequests openRequests) {
         this.table = table;
-        this.confirmations = confirmations;
-    }
-
-    /** Records the requests. The caller must insert all rows but the duplicates in the same transaction. */
-    public Result apply(Connection connection, List<SignalRow> batch) throws SQLException {
-        var result = new Result(new HashMap<>(), new ArrayList<>());
-        var rows = batch.stream()
-                .filter(row -> row.signal().key().resends().isPresent())
-                .toList();
-        if (rows.isEmpty()) {
-            return result;
-        }
-        table.recordAndLock(connection, rows);
-        // A request is confirmed once it has received a success response. Confirmations move from memory to the table,
-        // so reading the memory before the table misses none.
-        var pendingConfirmations = confirmations.pending();
-        var span = rows.stream()
-                .map(row -> scheduleOf(row).maxSpan())
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
-        var requestsByBody = table.findRelated(connection, rows, span, MAX_RELATED_REQUESTS);
-        var rowsByBody = rows.stream().collect(Collectors.groupingBy(Body::of));
-        for (var identical : rowsByBody.values()) {
-            var first = identical.getFirst();
-            var related = requestsByBody.getOrDefault(Body.of(first), List.of());
-            if (related.size() < MAX_RELATED_REQUESTS) {
-                var requests = related.stream()
-                        .map(request -> new ResendMatcher.Request(
-                                request.arrivedAt().toEpochMilli(),
-                                request.confirmed() || pendingConfirmations.contains(request.key())))
-                        .toList();
-                var events = new ResendMatcher(scheduleOf(first)).match(requests);
-                decide(identical, related, events, result);
-            }
-        }
-        var newSignals = rows.stream()
-                .filter(row -> !result.duplicates().containsKey(row.id()))
-                .toList();
-        table.assignSignals(connection, newSignals);
-        return result;
+        this.openRequests = openRequests;
     }
 
     /**
-     * Decides which of the identical rows become signals, and adds the decisions to the result.
+     * Returns a statement that records those of the rows that are certainly new events, which is the usual case.
+     * Returns empty if one of the requests has already failed, because its resend may have been stored.
      *
-     * @param related all recorded requests with this body, including those of the rows, in order of arrival
-     * @param events the event number of each related request. Events are numbered in the order in which they began.
+     * @param rows requests without a key, with their times of arrival
      */
-    private static void decide(
-            List<SignalRow> rows, List<RecordedRequest> related, List<Integer> events, Result result) {
-        var firstRequests = new ArrayList<RecordedRequest>();
-        var eventByRequest = new HashMap<RequestKey, Integer>();
-        var signalByRequest = new HashMap<RequestKey, SignalArrival>();
-        for (int i = 0; i < related.size(); i++) {
-            var request = related.get(i);
-            boolean beginsEvent = events.get(i) == firstRequests.size();
-            if (beginsEvent) {
-                firstRequests.add(request);
-            }
-            eventByRequest.put(request.key(), events.get(i));
-            request.signal().ifPresent(signal -> signalByRequest.put(request.key(), signal));
-        }
-        var duplicates = addMissingSignals(rows, firstRequests, signalByRequest);
+    public Optional<SqlStatement> recordNewEvents(List<SignalRow> rows) {
+        var keys = keysOf(rows);
+        var notFailed = openRequests.notFailed(keys);
+        return notFailed.containsAll(keys) ? Optional.of(table.recordNewEvents(rows, notFailed)) : Optional.empty();
+    }
 
-        // A signal may have been stored by a resend. Backdate it to the first request of the event that it stands for.
-        var signals = signalByRequest.values().stream()
-                .sorted(Comparator.comparing(SignalArrival::time))
-                .toList();
-        for (int event = 0; event < Math.min(signals.size(), firstRequests.size()); event++) {
-            var signal = signals.get(event);
-            var began = firstRequests.get(event).arrivedAt();
-            if (began.isBefore(signal.time())) {
-                result.earlierArrivals().add(new SignalArrival(signal.id(), began));
-            }
+    /** Records the requests of a batch. Call {@link #finish} after inserting those that are not duplicates. */
+    public ResendPlan record(Connection connection, List<SignalRow> batch) throws SQLException {
+        var rows = batch.stream().filter(SignalRow::mayBeResend).toList();
+        if (rows.isEmpty()) {
+            return new ResendPlan();
         }
-
-        for (var row : duplicates) {
-            var key = keyOf(row);
-            var ownSignal = signalByRequest.get(key);
-            var event = eventByRequest.get(key);
-            if (ownSignal != null) { // The same request arrived twice, and the other copy became a signal.
-                result.duplicates().put(row.id(), ownSignal.id());
-            } else if (event != null) { // It is null only if the database's clock was set back in this transaction.
-                result.duplicates().put(row.id(), signals.get(event).id());
-            }
-        }
+        var keys = keysOf(rows);
+        var notFailed = openRequests.notFailed(keys);
+        table.lockAndRecord(
+                connection,
+                keys,
+                rows.stream().map(row -> earliestArrival(row, notFailed)).toList());
+        var incoming = new HashMap<RequestKey, UUID>();
+        rows.forEach(row -> incoming.putIfAbsent(RequestKey.of(row.signal()), row.id()));
+        return plan(connection, keys, incoming);
     }
 
     /**
-     * Adds rows to {@code signalByRequest} until it has a signal for each event, and returns the other rows. Rows that
-     * began an event are preferred.
+     * While this process was paused, a sender may have given up and retried. A request that has failed must then count
+     * as earlier than that retry. A provider with a schedule does not resend after a timeout.
      */
-    private static List<SignalRow> addMissingSignals(
-            List<SignalRow> rows, List<RecordedRequest> firstRequests, Map<RequestKey, SignalArrival> signalByRequest) {
-        var firstKeys = firstRequests.stream().map(RecordedRequest::key).collect(Collectors.toSet());
-        var candidates = new ArrayList<>(rows);
-        candidates.sort(Comparator.comparingInt(row -> firstKeys.contains(keyOf(row)) ? 0 : 1));
-        var duplicates = new ArrayList<SignalRow>();
-        for (var row : candidates) {
-            var key = keyOf(row);
-            if (signalByRequest.size() < firstRequests.size() && !signalByRequest.containsKey(key)) {
-                signalByRequest.put(
-                        key, new SignalArrival(row.id(), row.arrivedAt().orElseThrow()));
-            } else {
-                duplicates.add(row);
-            }
-        }
-        return duplicates;
+    private static Instant earliestArrival(SignalRow row, Set<RequestKey> notFailed) {
+        var key = RequestKey.of(row.signal());
+        boolean mayBeRetried = !notFailed.contains(key) && key.fingerprint().resends() instanceof Resends.Unscheduled;
+        return row.arrivedAt().orElseThrow().minus(mayBeRetried ? row.unreadFor() : Duration.ZERO);
     }
 
-    private static Resends scheduleOf(SignalRow row) {
-        return row.signal().key().resends().orElseThrow();
+    /** Records that the requests have received a success response. Call {@link #finish} afterward. */
+    public ResendPlan confirm(Connection connection, List<RequestKey> keys) throws SQLException {
+        table.lockAndConfirm(connection, keys);
+        return plan(connection, keys, Map.of());
     }
 
-    private static RequestKey keyOf(SignalRow row) {
-        return RequestKey.of(row.signal());
+    private ResendPlan plan(Connection connection, List<RequestKey> keys, Map<RequestKey, UUID> incoming)
+            throws SQLException {
+        var plan = new ResendPlan();
+        table.findRelated(connection, keys, openRequests.notFailed(keys), MAX_RELATED_REQUESTS)
+                .forEach((fingerprint, requests) -> plan.add(fingerprint.resends(), requests, incoming));
+        return plan;
+    }
+
+    /**
+     * Records which signal each request has become, and keeps the content of the duplicates.
+     *
+     * @param signals the signal that was inserted or found for each request that is not a duplicate
+     */
+    public void finish(Connection connection, ResendPlan plan, List<SignalRow> batch, Map<RequestKey, UUID> signals)
+            throws SQLException {
+        var owners = new HashMap<>(signals);
+        plan.lateSignals()
+                .forEach(late -> owners.put(late.request(), late.signal().id()));
+        table.assignSignals(connection, owners);
+        table.setOpenUntil(connection, plan.openUntil());
+        var duplicates =
+                batch.stream().filter(row -> plan.originalOf(row).isPresent()).toList();
+        table.keepContent(connection, duplicates, row -> plan.originalOf(row).orElseThrow());
+    }
+
+    private static List<RequestKey> keysOf(List<SignalRow> rows) {
+        return rows.stream().map(row -> RequestKey.of(row.signal())).toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.incumbent.webhook.intake.resend;
 
-import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
+import io.incumbent.webhook.intake.source.Resends;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups identical requests into events. An event is a first request followed by its resends. After each request that
- * was not confirmed, the provider is expected to resend it, up to a limit. The result depends only on the times of
- * arrival and the responses, so the order in which the requests were stored does not matter.
+ * Groups identical requests into events, for a provider that resends on a known schedule. After each request that was
+ * not confirmed, the provider is expected to resend it, up to a limit. The result depends only on the times of arrival
+ * and the responses, so the order in which the requests were stored does not matter.
  *
  * <p>If the resends of several events interleave, assigning each request to the first event that fits can leave a later
  * resend without an event, which would duplicate it. This class therefore searches for the grouping with the fewest
@@ -57,13 +57,13 @@ final class ResendMatcher {
     private final long lateGapMillis;
     private final long maxSpanMillis;
 
-    ResendMatcher(Resends schedule) {
+    ResendMatcher(Resends.Scheduled schedule) {
         this.maxResends = schedule.count();
         this.intervalMillis = schedule.interval().toMillis();
         this.minGapMillis = schedule.minGap().toMillis();
         this.maxGapMillis = schedule.maxGap().toMillis();
         this.lateGapMillis = schedule.lateGap().toMillis();
-        this.maxSpanMillis = schedule.maxSpan().toMillis();
+        this.maxSpanMillis = schedule.period().toMillis();
     }
 
     /**

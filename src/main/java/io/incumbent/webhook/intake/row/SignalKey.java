@@ -3,7 +3,6 @@ package io.incumbent.webhook.intake.row;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.Sha256;
-import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -16,11 +15,10 @@ import java.util.UUID;
  * @param onBodyMismatch what happens if a signal with this key and a different body is already stored
  * @param window how long the key is valid if it was derived from the body. It is empty for other keys, which are valid
  *     for as long as the signal is retained.
- * @param resends the schedule on which the provider resends a failed request. It is set only for a generated key. Such
- *     a key differs for each resend, which leaves the timing as the only way to recognize one.
+ * @param fingerprint how a resend is recognized. It is set only for a generated key, which differs for each resend.
  */
 public record SignalKey(
-        String text, OnBodyMismatch onBodyMismatch, Optional<Duration> window, Optional<Resends> resends) {
+        String text, OnBodyMismatch onBodyMismatch, Optional<Duration> window, Optional<Fingerprint> fingerprint) {
 
     private static final String GENERATED_PREFIX = "request:";
 
@@ -60,14 +58,14 @@ public record SignalKey(
     }
 
     /** Returns a key that matches only the copies that a load balancer has made of one request. */
-    public static SignalKey ofRequestId(String requestId, byte[] bodyDigest) {
-        var hash = ByteBuffer.wrap(Sha256.of((requestId + " " + format(bodyDigest)).getBytes(UTF_8)));
-        return explicit(GENERATED_PREFIX + new UUID(hash.getLong(), hash.getLong()));
+    public static SignalKey ofRequestId(String requestId, byte[] contentDigest) {
+        var hash = ByteBuffer.wrap(Sha256.of((requestId + " " + format(contentDigest)).getBytes(UTF_8)));
+        return generated(new UUID(hash.getLong(), hash.getLong()));
     }
 
-    /** Returns a key that matches no other request. */
-    public static SignalKey unique() {
-        return explicit(GENERATED_PREFIX + UUID.randomUUID());
+    /** Returns a key that matches no other request, provided that the ID is unique. */
+    public static SignalKey generated(UUID id) {
+        return explicit(GENERATED_PREFIX + id);
     }
 
     /**
@@ -82,8 +80,8 @@ public record SignalKey(
         return "sha256:" + HexFormat.of().formatHex(digest);
     }
 
-    public SignalKey withResends(Optional<Resends> schedule) {
-        return new SignalKey(text, onBodyMismatch, window, schedule);
+    public SignalKey withFingerprint(Fingerprint newFingerprint) {
+        return new SignalKey(text, onBodyMismatch, window, Optional.of(newFingerprint));
     }
 
     public boolean isDerivedFromBody() {

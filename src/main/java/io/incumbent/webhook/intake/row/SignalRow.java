@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake.row;
 
 import io.incumbent.platform.database.locks.BodyTransfer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +21,9 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
      *
      * @param nanos the time on the monotonic clock
      * @param buffered whether the webhook passes through the outage buffer
+     * @param unreadFor how long the request may have waited in its socket before that time
      */
-    public record Arrival(long nanos, boolean buffered) {}
+    public record Arrival(long nanos, boolean buffered, Duration unreadFor) {}
 
     public SignalRow(UUID id, NewSignal signal) {
         this(id, signal, Optional.empty(), Optional.empty());
@@ -48,8 +50,21 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
         return new SignalRow(id, signal, arrival, arrival.map(known -> databaseTime.apply(known.nanos())));
     }
 
-    /** Returns whether the row can be stored in one round trip. A body key and a time of arrival need a query first. */
-    public boolean allowsPlainInsert() {
-        return !signal.key().isDerivedFromBody() && arrival.isEmpty();
+    /** Returns whether the row has an ordering key, and its place can depend on its time of arrival. */
+    public boolean isOrderedByArrival() {
+        return arrival.isPresent() && signal.orderingKey().isPresent();
+    }
+
+    public boolean isBuffered() {
+        return arrival.filter(Arrival::buffered).isPresent();
+    }
+
+    /** Returns whether the request has no idempotency key, and is compared with the requests that have failed. */
+    public boolean mayBeResend() {
+        return signal.key().fingerprint().isPresent();
+    }
+
+    public Duration unreadFor() {
+        return arrival.map(Arrival::unreadFor).orElse(Duration.ZERO);
     }
 }

@@ -29,7 +29,7 @@ public final class Handshake {
     record Condition(Location location, Optional<String> expected) {
 
         boolean matches(RequestValues request) {
-            var actual = request.firstNonBlank(location);
+            var actual = valueAt(location, request);
             return expected.isEmpty()
                     ? actual.isPresent()
                     : MessageDigest.isEqual(
@@ -74,6 +74,19 @@ public final class Handshake {
     }
 
     public Reply replyTo(RequestValues request) {
-        return reply.render(location -> request.firstNonBlank(location).orElse(""));
+        return reply.render(location -> valueAt(location, request).orElse(""));
+    }
+
+    /** In a form, a pointer such as {@code /name} selects the field with that name. */
+    private static Optional<String> valueAt(Location location, RequestValues request) {
+        if (request.body().isEmpty()
+                && location instanceof Location.BodyField(var pointer)
+                && pointer.tokens().size() == 1) {
+            return request.form()
+                    .first(pointer.tokens().getFirst())
+                    .filter(value -> value.length > 0 && value.length <= RequestValues.MAX_FIELD_LENGTH)
+                    .map(value -> new String(value, UTF_8));
+        }
+        return request.firstNonBlank(location);
     }
 }

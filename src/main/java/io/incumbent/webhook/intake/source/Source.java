@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
  * The parsed settings of one configured source.
  *
  * @param authentication the source's own authentication, or empty if it has no scheme
+ * @param credentials what must not be stored
  * @param eventId the location of the provider's event ID, which becomes the idempotency key of the signal
  * @param headers the lowercase names of the headers to store. A trailing {@code *} matches any suffix.
  * @param acceptsAnyBody whether the body may be something other than JSON
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
  */
 public record Source(
         Optional<AuthMethod> authentication,
+        Credentials credentials,
         Optional<EventId> eventId,
         RetryBehavior retryBehavior,
         List<String> headers,
@@ -84,14 +86,16 @@ public record Source(
                 : Optional.empty();
     }
 
-    /** Returns the request headers to store with the signal. A header that carries the secret is never stored. */
-    public StoredHeaders headersToStore(List<Map.Entry<String, String>> requestHeaders) {
-        return StoredHeaders.of(requestHeaders.stream()
+    /** Returns the request headers to store with the signal. A header that carries a secret is never stored. */
+    public List<Map.Entry<String, String>> headersToStore(List<Map.Entry<String, String>> requestHeaders) {
+        return requestHeaders.stream()
                 .filter(header -> shouldStore(header.getKey().toLowerCase(Locale.ROOT)))
                 .filter(header -> header.getValue().chars().noneMatch(Character::isISOControl))
-                .toList());
+                .filter(header -> !credentials.appearIn(header.getValue()))
+                .toList();
     }
 
+    /** A provider's credential is stored only if the user names it, as for a target that verifies it. */
     private boolean shouldStore(String name) {
         boolean containsSecret = tokenIn(name).isPresent();
         return !containsSecret
@@ -99,6 +103,7 @@ public record Source(
                 && headers.stream()
                         .anyMatch(pattern -> pattern.endsWith("*")
                                 ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
+                                        && !Credentials.isProviderHeader(name)
                                 : name.equals(pattern));
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.intake.source;
 
+import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.signature.SignedContent;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -38,6 +39,7 @@ final class SourceParser {
         var eventId = settings.text("id").map(text -> EventId.parse(settings.key("id"), text));
         var source = new Source(
                 authentication,
+                credentials(authentication),
                 eventId,
                 parseRetryBehavior(eventId.isPresent()),
                 parseHeaders(authentication),
@@ -48,6 +50,18 @@ final class SourceParser {
                         .toList());
         rejectUnusedSettings();
         return source;
+    }
+
+    private Credentials credentials(Optional<AuthMethod> authentication) {
+        var secrets = Stream.concat(config.secret().stream(), config.secrets().orElse(List.of()).stream());
+        List<Location> locations =
+                switch (authentication.orElseGet(AuthMethod.None::new)) {
+                    case AuthMethod.Signature signature ->
+                        signature.verifier().format().locations();
+                    case AuthMethod.Token token -> token.locations();
+                    case AuthMethod.InBody _, AuthMethod.None _ -> List.of();
+                };
+        return new Credentials(secrets.toList(), locations);
     }
 
     /** Rejects settings that have no effect. Call this last, because it treats every unread setting as unused. */
@@ -104,11 +118,29 @@ final class SourceParser {
         if (window.isPresent() && (window.get().isNegative() || window.get().compareTo(MAX_BODY_WINDOW) > 0)) {
             throw settings.invalid("body-window", "must be from 0 to 3650d, for example 5m.");
         }
-        var resends = settings.text("resends") // Only a provider's defaults contain this setting.
-                .map(count -> new RetryBehavior.Resends(
-                        Integer.parseInt(count),
-                        settings.duration("resend-interval").orElseThrow()));
-        return new RetryBehavior(settings.flag("retries").orElse(true), bodyMayDiffer, window, resends);
+        boolean retries = settings.flag("retries").orElse(false);
+        return new RetryBehavior(
+                retries,
+                bodyMayDiffer,
+                settings.flag("retry-changes-body").orElse(false) && !bodyMayDiffer,
+                window,
+                parseResends(retries),
+                settings.text("request-id"));
+    }
+
+    /** Only a provider's defaults contain these settings. */
+    private Optional<Resends> parseResends(boolean retries) {
+        int count = settings.text("resends").map(Integer::parseInt).orElse(-1);
+        if (count > 0) {
+            return Optional.of(new Resends.Scheduled(
+                    count, settings.duration("resend-interval").orElseThrow()));
+        }
+        if (count == 0 && !retries) {
+            return Optional.empty();
+        }
+        return Optional.of(settings.duration("retry-period")
+                .<Resends>map(Resends.Unscheduled::new)
+                .orElse(Resends.UNKNOWN));
     }
 
     private boolean parseAcceptsAnyBody(Optional<AuthMethod> authentication) {

@@ -40,7 +40,10 @@ public interface SourcesConfig {
         /** A list of secrets, any of which is accepted. */
         Optional<List<String>> secrets();
 
-        /** Whether the provider retries a webhook that was rejected. If it does not, standbys store its webhooks. */
+        /**
+         * Whether the sender is known to retry every webhook that was rejected. If not, standbys store its webhooks,
+         * and the outage buffer applies. If the scheme does not say, it is {@code false}.
+         */
         Optional<Boolean> retries();
 
         /**
@@ -49,7 +52,7 @@ public interface SourcesConfig {
          */
         Optional<Boolean> retriesMayDiffer();
 
-        /** The deduplication window for webhooks from this source that have no event ID. */
+        /** Like {@code incumbent.signals.body-window}, for the webhooks from this source that have no event ID. */
         Optional<Duration> bodyWindow();
 
         /** The URL of a dedicated delivery target for this source. */

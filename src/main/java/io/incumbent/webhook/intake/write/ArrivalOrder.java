@@ -17,13 +17,13 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Restores the arrival order of signals that were buffered during a PostgreSQL outage. Each instance stores its own
- * buffer, so a later signal can reach the database before an earlier one.
+ * Restores the arrival order of signals that are stored late. After a PostgreSQL outage, each instance stores its own
+ * buffer, so a later signal can reach the database before an earlier one. {@link LateSignals} are the other case.
  */
 @Singleton
 class ArrivalOrder {
     private static final String FILE = "webhook/arrival_order.sql";
-    private static final SqlStatement LOCK_SOURCE = SqlStatement.load(FILE, "lock_source");
+    private static final SqlStatement LOCK_SOURCES = SqlStatement.load(FILE, "lock_sources");
     private static final SqlStatement BACKDATE = SqlStatement.load(FILE, "backdate");
     private static final SqlStatement DELAY = SqlStatement.load(FILE, "delay");
     private static final SqlStatement REORDER = SqlStatement.load(FILE, "reorder");
@@ -38,9 +38,15 @@ class ArrivalOrder {
      * Serializes the transactions that store a source's ordered signals, so that each sees what earlier ones stored.
      * The lock is needed even before an outage is detected: while one commit stalls, another instance must not commit a
      * later signal without a delay.
+     *
+     * @param shared whether the transaction moves no signal, and only has to be seen by those that do
      */
-    void lock(Connection connection, String source) throws SQLException {
-        LOCK_SOURCE.with("group_name", group).with("source", source).execute(connection);
+    SqlStatement lock(List<String> sources, boolean shared) {
+        var inLockOrder = sources.stream().distinct().sorted().toArray(String[]::new);
+        return LOCK_SOURCES
+                .with("group_name", group)
+                .with("sources", inLockOrder)
+                .with("shared", shared);
     }
 
     /** Gives each signal the earliest of its times of arrival, because a resend can be stored before the original. */
@@ -69,13 +75,19 @@ class ArrivalOrder {
             throws SQLException {
         var keys = rows.stream()
                 .flatMap(row -> row.signal().orderingKey().stream())
-                .distinct();
+                .distinct()
+                .toList();
         DELAY.with("signals", SignalColumns.ids(rows))
                 .with("delay_ms", delay)
-                .then(REORDER.with("group_name", group)
-                        .with("source", rows.getFirst().signal().source())
-                        .with("ordering_keys", keys.toArray(String[]::new))
-                        .with("since", since))
+                .then(reorder(rows.getFirst().signal().source(), keys, since))
                 .execute(connection);
+    }
+
+    /** Returns the statement that sorts the signals that have arrived since the given time, for each ordering key. */
+    SqlStatement reorder(String source, List<String> orderingKeys, Instant since) {
+        return REORDER.with("group_name", group)
+                .with("source", source)
+                .with("ordering_keys", orderingKeys.toArray(String[]::new))
+                .with("since", since);
     }
 }

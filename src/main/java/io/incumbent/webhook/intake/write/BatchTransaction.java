@@ -2,7 +2,9 @@ package io.incumbent.webhook.intake.write;
 
 import io.incumbent.election.Term;
 import io.incumbent.platform.database.locks.BodyTransfer;
+import io.incumbent.webhook.intake.resend.RequestKey;
 import io.incumbent.webhook.intake.resend.ResendFilter;
+import io.incumbent.webhook.intake.resend.ResendPlan;
 import io.incumbent.webhook.intake.row.SignalArrival;
 import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.intake.write.IdempotentInsert.Stored;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,24 +33,27 @@ class BatchTransaction {
     private final ResendFilter resends;
     private final RecoveryDelay recovery;
     private final ArrivalOrder order;
+    private final LateSignals lateSignals;
 
     BatchTransaction(
             IdempotentInsert insert,
             DatabaseClock clock,
             ResendFilter resends,
             RecoveryDelay recovery,
-            ArrivalOrder order) {
+            ArrivalOrder order,
+            LateSignals lateSignals) {
         this.insert = insert;
         this.clock = clock;
         this.resends = resends;
         this.recovery = recovery;
         this.order = order;
+        this.lateSignals = lateSignals;
     }
 
     /**
      * Returns the outcome for each row, in the same order.
      *
-     * @param batch either has no rows from the outage buffer, or only such rows of a single source
+     * @param batch if it has a buffered row with an ordering key, all of its rows have the same source
      * @param term the term that fences the transaction, or empty if it is not fenced
      */
     List<Stored> store(Connection connection, List<SignalRow> batch, Optional<Term> term) throws SQLException {
@@ -58,58 +64,86 @@ class BatchTransaction {
         var rows =
                 batch.stream().map(row -> row.withDatabaseTime(reading::timeAt)).toList();
         var delay = lockOrderAndGetDelay(connection, rows, reading.uptime());
-        var filtered = resends.apply(connection, rows);
-        var outcomes = insertExceptResends(connection, rows, filtered.duplicates(), term);
+        var plan = resends.record(connection, rows);
+        var outcomes = insertExceptResends(connection, rows, plan, term);
 
         // If a duplicate arrived before the request that stored the signal, the signal gets the earlier arrival time.
-        // The filter has returned the arrival times of resends. Add the times of the duplicates that the insert found.
-        var arrivals = new ArrayList<>(filtered.earlierArrivals());
+        // The plan has the arrival times of resends. Add the times of the duplicates that the insert found.
+        var arrivals = new ArrayList<>(plan.earlierArrivals());
+        var signals = new HashMap<RequestKey, UUID>();
         for (int i = 0; i < rows.size(); i++) {
-            if (outcomes.get(i) instanceof Stored.SameBody(var id)) {
-                rows.get(i).arrivedAt().ifPresent(time -> arrivals.add(new SignalArrival(id, time)));
+            var row = rows.get(i);
+            var outcome = outcomes.get(i);
+            if (outcome instanceof Stored.SameBody(var id)) {
+                row.arrivedAt().ifPresent(time -> arrivals.add(new SignalArrival(id, time)));
+            }
+            if (row.mayBeResend() && !(outcome instanceof Stored.Resent)) {
+                signals.put(RequestKey.of(row.signal()), outcome.id());
             }
         }
         order.backdate(connection, arrivals);
 
+        if (SignalRow.areLarge(batch)
+                && (delay.isPositive() || !plan.lateSignals().isEmpty())) {
+            // Give up the longer stall limit of a large batch, because the next steps lock queue rows.
+            BodyTransfer.finish(connection);
+        }
+        insertLateSignals(connection, plan);
         if (delay.isPositive()) {
-            if (SignalRow.areLarge(batch)) {
-                // Give up the longer stall limit of a large batch, because the next step locks queue rows.
-                BodyTransfer.finish(connection);
-            }
             order.delayAndReorder(connection, rows, delay, earliestArrival(rows, arrivals));
         }
+        resends.finish(connection, plan, rows, signals);
         return outcomes;
     }
 
     /**
-     * If the batch has buffered signals with an ordering key, locks the order of their source and returns how long they
-     * must wait for the buffers of other instances. Otherwise, returns zero.
+     * Records the success of requests with one fingerprint, and stores the signals that this shows to be missing.
+     *
+     * @return whether there were any
+     */
+    boolean confirm(Connection connection, List<RequestKey> identical) throws SQLException {
+        order.lock(List.of(identical.getFirst().source()), /* shared= */ false).execute(connection);
+        var plan = resends.confirm(connection, identical);
+        order.backdate(connection, plan.earlierArrivals());
+        insertLateSignals(connection, plan);
+        resends.finish(connection, plan, List.of(), Map.of());
+        return !plan.lateSignals().isEmpty();
+    }
+
+    private void insertLateSignals(Connection connection, ResendPlan plan) throws SQLException {
+        for (var late : plan.lateSignals()) {
+            lateSignals.insert(connection, late);
+        }
+    }
+
+    /**
+     * Locks the order of the sources in which the batch may move a signal. Returns how long its buffered signals with
+     * an ordering key must wait for the buffers of other instances, or zero if there are none.
      */
     private Duration lockOrderAndGetDelay(Connection connection, List<SignalRow> rows, Duration serverUptime)
             throws SQLException {
-        var firstOrdered = rows.stream()
-                .filter(row -> row.signal().orderingKey().isPresent())
-                .flatMap(row -> row.arrival().stream())
-                .filter(SignalRow.Arrival::buffered)
-                .findFirst();
-        if (firstOrdered.isEmpty()) {
+        var ordered = rows.stream().filter(SignalRow::isOrderedByArrival).toList();
+        if (ordered.isEmpty()) {
             return Duration.ZERO;
         }
-        order.lock(connection, rows.getFirst().signal().source());
-        return recovery.forBatch(firstOrdered.get().nanos(), serverUptime);
+        order.lock(ordered.stream().map(row -> row.signal().source()).toList(), /* shared= */ false)
+                .execute(connection);
+        return ordered.stream()
+                .filter(SignalRow::isBuffered)
+                .flatMap(row -> row.arrival().stream())
+                .findFirst()
+                .map(arrival -> recovery.forBatch(arrival.nanos(), serverUptime))
+                .orElse(Duration.ZERO);
     }
 
-    /** @param originals maps the row ID of each resend to the ID of its signal */
     private List<Stored> insertExceptResends(
-            Connection connection, List<SignalRow> rows, Map<UUID, UUID> originals, Optional<Term> term)
-            throws SQLException {
+            Connection connection, List<SignalRow> rows, ResendPlan plan, Optional<Term> term) throws SQLException {
         var toInsert =
-                rows.stream().filter(row -> !originals.containsKey(row.id())).toList();
+                rows.stream().filter(row -> plan.originalOf(row).isEmpty()).toList();
         var inserted = insert.store(connection, toInsert, term).iterator();
         var outcomes = new ArrayList<Stored>();
         for (var row : rows) {
-            var original = originals.get(row.id());
-            outcomes.add(original == null ? inserted.next() : new Stored.Resent(original));
+            outcomes.add(plan.originalOf(row).<Stored>map(Stored.Resent::new).orElseGet(inserted::next));
         }
         return outcomes;
     }

@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake.write;
 
 import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
@@ -8,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -27,6 +29,9 @@ class DatabaseClock {
     private static final Duration PRECISION = Duration.ofMillis(1);
     private static final int MAX_QUERIES = 3;
 
+    /** How long a reading is reused. The clocks drift apart by well under a millisecond in this time. */
+    private static final Duration MAX_READING_AGE = Duration.ofSeconds(10);
+
     /** @param uptime the time since the server started */
     record Reading(Instant origin, Duration uptime) {
         Instant timeAt(long nanos) {
@@ -36,11 +41,20 @@ class DatabaseClock {
 
     private record Sample(Instant now, Instant started) {}
 
+    private record Recent(Reading reading, Deadline expiry) {}
+
     private final Ticker ticker;
     private final AtomicReference<Instant> origin = new AtomicReference<>(Instant.EPOCH);
 
+    private volatile Optional<Recent> recent = Optional.empty();
+
     DatabaseClock(Ticker ticker) {
         this.ticker = ticker;
+    }
+
+    /** Returns the last reading, unless it is too old. Its uptime is not kept up to date. */
+    Optional<Reading> recentReading() {
+        return recent.filter(last -> !last.expiry().hasPassed(ticker.nanos())).map(Recent::reading);
     }
 
     /** Reads the clock. A delayed response can set the origin too early, so a query that moves it is repeated. */
@@ -51,6 +65,7 @@ class DatabaseClock {
             boolean unchanged =
                     Duration.between(previous, reading.origin()).abs().compareTo(PRECISION) < 0;
             if (unchanged || queries == MAX_QUERIES) {
+                recent = Optional.of(new Recent(reading, Deadline.after(MAX_READING_AGE, ticker.nanos())));
                 return reading;
             }
         }

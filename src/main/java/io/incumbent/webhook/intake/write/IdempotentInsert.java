@@ -59,7 +59,7 @@ public class IdempotentInsert {
         /** A signal with the same key and the same body is already stored under {@code id}. */
         record SameBody(UUID id) implements Stored {}
 
-        /** The request has no event ID, and {@link ResendFilter} has attributed it to the signal {@code id}. */
+        /** The request has no key, and {@link ResendFilter} has attributed it to the signal {@code id}. */
         record Resent(UUID id) implements Stored {}
 
         /** A signal with the same key but a different body is already stored under {@code id}. */
@@ -101,16 +101,20 @@ public class IdempotentInsert {
      * @return the outcome for each row, in the same order
      */
     public List<Stored> store(Connection connection, List<SignalRow> batch, Optional<Term> term) throws SQLException {
+        requireRegistration();
+        var outcomes = insertOrFind(connection, batch, term);
+        insertVariants(connection, batch, term, outcomes, signal -> signal.key().qualifiedBy(signal.bodyDigest()));
+        // A sender may have used the text of a qualified key as an event ID. Such a variant gets a unique key instead.
+        insertVariants(connection, batch, term, outcomes, _ -> SignalKey.generated(UUID.randomUUID()));
+        return batch.stream().map(row -> requireNonNull(outcomes.get(row.id()))).toList();
+    }
+
+    /** Until the instance is registered, another process may have its ID, and the schema may be outdated. */
+    void requireRegistration() throws SQLException {
         if (!identity.isRegistered()) {
             throw new SQLTransientException(
                     "this instance cannot store signals until it is registered", SQLSTATE_CANNOT_CONNECT_NOW);
         }
-
-        var outcomes = insertOrFind(connection, batch, term);
-        insertVariants(connection, batch, term, outcomes, signal -> signal.key().qualifiedBy(signal.bodyDigest()));
-        // A sender may have used the text of a qualified key as an event ID. Such a variant gets a unique key instead.
-        insertVariants(connection, batch, term, outcomes, _ -> SignalKey.unique());
-        return batch.stream().map(row -> requireNonNull(outcomes.get(row.id()))).toList();
     }
 
     /** Stores each row whose event ID is taken by a different body under a new key, and updates its outcome. */
@@ -166,36 +170,45 @@ public class IdempotentInsert {
      * Returns a statement that inserts the new signals of a batch and returns their rows. The caller must pass any rows
      * that were not inserted to {@link #store}.
      *
-     * @param batch rows that {@linkplain SignalRow#allowsPlainInsert allow a plain insert}
+     * @param batch rows without a body key. One that may be a resend is inserted only if it is recorded with its ID.
+     * @param first a statement to run before the insert
      */
-    FencedStatement<NewRow> insertNewStatement(List<SignalRow> batch) {
-        return buildInsert(batch, Map.of(), /* plainInsert= */ true);
+    FencedStatement<NewRow> insertNewStatement(List<SignalRow> batch, Optional<SqlStatement> first) {
+        var insert = buildInsert(batch, Map.of(), /* plainInsert= */ true);
+        var complete = first.map(insert::after).orElse(insert);
+        // Without ordering keys, each lookup can use only one index, so one plan suits all batches.
+        return hasOrderingKeys(batch)
+                ? complete
+                : new FencedStatement<>(
+                        complete.statement().andThen(SqlStatement::withGenericPlan), complete.rowMapper());
+    }
+
+    private static boolean hasOrderingKeys(List<SignalRow> rows) {
+        return rows.stream().anyMatch(row -> row.signal().orderingKey().isPresent());
     }
 
     private FencedStatement<NewRow> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean plainInsert) {
-        boolean ordered =
-                rows.stream().anyMatch(row -> row.signal().orderingKey().isPresent());
         // If the batch has no body keys, the uses are sent as empty arrays and default to 0.
         List<SignalRow> rowsWithUses = uses.isEmpty() ? List.of() : rows;
-        var keyed = SignalColumns.bindKeys(ordered ? INSERT_ORDERED : INSERT_UNORDERED, identity.group(), rows);
+        var keyed = SignalColumns.bindKeys(
+                hasOrderingKeys(rows) ? INSERT_ORDERED : INSERT_UNORDERED, identity.group(), rows);
         var insert = SignalColumns.bindContent(keyed, rows)
                 .with("instance", identity.instance())
                 .with("ids", SignalColumns.ids(rows))
                 .with("digests", SignalColumns.bodyDigests(rows))
                 .with("arrival_times", SignalColumns.arrivalTimes(rows))
+                .with(
+                        "needs_record",
+                        Sql.column(rows, Boolean[]::new, row -> plainInsert && row.mayBeResend() ? true : null))
                 .with("last_uses", useColumn(rowsWithUses, uses, Use::last))
                 .with("key_uses", useColumn(rowsWithUses, uses, Use::number));
         return new FencedStatement<>(
                 term -> {
                     var bound = insert.with("term", term.map(Term::number));
-                    if (SignalRow.areLarge(rows)) {
-                        // PostgreSQL's idle timeout keeps running until it has received a complete message, so it
-                        // could expire while the large Bind message with the bodies is being sent. An uncached
-                        // statement starts with a short Parse message instead.
-                        return bound.uncached();
-                    }
-                    // A plain insert without ordering keys scans no table, so one plan suits all batches.
-                    return plainInsert && !ordered ? bound.withGenericPlan() : bound;
+                    // PostgreSQL's idle timeout keeps running until it has received a complete message, so it could
+                    // expire while the large Bind message with the bodies is being sent. An uncached statement starts
+                    // with a short Parse message instead.
+                    return SignalRow.areLarge(rows) ? bound.uncached() : bound;
                 },
                 _ -> result -> new NewRow(result.getObject(1, UUID.class), result.getBoolean(2)));
     }

@@ -13,7 +13,7 @@ public record PendingSignal(SignalRow row, Completion completion) {
 
         void fail(Throwable failure);
 
-        /** Returns whether there is already a result, for example because the request has timed out. */
+        /** Returns whether the write is no longer needed, as when a sender that retries has been sent a timeout. */
         boolean isDone();
     }
 

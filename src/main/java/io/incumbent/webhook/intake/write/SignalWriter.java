@@ -26,9 +26,11 @@ import io.incumbent.webhook.signal.LocalWakeup;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Stores a batch of signals in one transaction and completes their requests. The leader uses a fenced transaction. A
@@ -37,9 +39,15 @@ import java.util.Optional;
 @Singleton
 public class SignalWriter {
 
+    /**
+     * How long a request without a key waits before it is compared with others, if the outcome is in doubt. In that
+     * time, another instance records a success that it has just sent, and this one notices a closed connection.
+     */
+    private static final Duration SETTLING_TIME = Confirmations.BATCH_INTERVAL.multipliedBy(3);
+
     private final Leadership leadership;
     private final ConnectionPool connections;
-    private final IdempotentInsert insert;
+    private final PlainInsert plainInsert;
     private final BatchTransaction transaction;
     private final LocalWakeup wakeup;
     private final IntakeMeters meters;
@@ -51,7 +59,7 @@ public class SignalWriter {
     SignalWriter(
             Leadership leadership,
             ConnectionPool connections,
-            IdempotentInsert insert,
+            PlainInsert plainInsert,
             BatchTransaction transaction,
             LocalWakeup wakeup,
             IntakeMeters meters,
@@ -61,7 +69,7 @@ public class SignalWriter {
             FenceTimeout fenceTimeout) {
         this.leadership = leadership;
         this.connections = connections;
-        this.insert = insert;
+        this.plainInsert = plainInsert;
         this.transaction = transaction;
         this.wakeup = wakeup;
         this.meters = meters;
@@ -105,8 +113,14 @@ public class SignalWriter {
     private boolean store(List<PendingSignal> batch) {
         var remaining = batch;
         try {
-            if (leadership.term().isPresent() && allowsPlainInsert(batch)) {
-                remaining = insertNew(batch);
+            var result = insertNew(batch);
+            if (result.isPresent()) {
+                remaining = completeInserted(batch, result.get());
+            }
+            if (rows(remaining).stream()
+                    .anyMatch(row -> row.mayBeResend()
+                            && (result.isPresent() || row.unreadFor().isPositive()))) {
+                LockSupport.parkNanos(SETTLING_TIME.toNanos());
             }
             if (!remaining.isEmpty()) {
                 storeWithDeduplication(remaining);
@@ -117,30 +131,29 @@ public class SignalWriter {
         }
     }
 
-    private static boolean allowsPlainInsert(List<PendingSignal> batch) {
-        return !SignalRow.areLarge(rows(batch))
-                && batch.stream().allMatch(pending -> pending.row().allowsPlainInsert());
+    private Optional<PlainInsert.Result> insertNew(List<PendingSignal> batch) throws SQLException {
+        long startNanos = ticker.nanos();
+        boolean attempted = true;
+        try {
+            var result = plainInsert.tryInsert(rows(batch));
+            attempted = result.isPresent();
+            return result;
+        } finally {
+            if (attempted) {
+                meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
+            }
+        }
     }
 
-    /** Inserts the new signals and completes their requests, and returns the signals that were not inserted. */
-    private List<PendingSignal> insertNew(List<PendingSignal> batch) {
-        long startNanos = ticker.nanos();
-        FencedResult<List<NewRow>> result;
-        try {
-            result = leadership.runFenced(insert.insertNewStatement(rows(batch)));
-        } finally {
-            meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
-        }
-        if (!(result instanceof FencedResult.Committed(var inserted, var term))) {
-            return batch; // Leadership was lost, which storeWithDeduplication handles.
-        }
-
+    /** Completes the requests whose signals were inserted, and returns the others. */
+    private List<PendingSignal> completeInserted(List<PendingSignal> batch, PlainInsert.Result result) {
+        var inserted = result.inserted();
         var remaining = new ArrayList<PendingSignal>();
         boolean allInserted = inserted.size() == batch.size();
         for (var pending : batch) {
             var id = pending.row().id();
             if (allInserted || inserted.stream().anyMatch(row -> row.id().equals(id))) {
-                complete(pending, new Stored.Inserted(id), Optional.of(term));
+                complete(pending, new Stored.Inserted(id), result.term());
             } else {
                 remaining.add(pending);
             }
@@ -179,8 +192,9 @@ public class SignalWriter {
             meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
         }
 
+        // The transaction of a resend can also store a late signal.
         recordSuccess(stored.stream()
-                .anyMatch(row -> row instanceof Stored.Inserted || row instanceof Stored.InsertedVariant));
+                .anyMatch(row -> !(row instanceof Stored.SameBody || row instanceof Stored.DifferentBody)));
         for (int i = 0; i < storable.size(); i++) {
             complete(storable.get(i), stored.get(i), term);
         }

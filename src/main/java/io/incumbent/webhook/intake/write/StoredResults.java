@@ -44,8 +44,7 @@ class StoredResults {
                 LOG.info(LogMessage.of("treating an identical webhook as a resend")
                         .with("source", signal.source())
                         .with("signal", id));
-                // The body matched, but report KEY: a BODY match counts as a possibly lost event, and a resend is not.
-                yield new IntakeResult.Duplicate(id, MatchedBy.KEY);
+                yield new IntakeResult.Duplicate(id, MatchedBy.RESEND);
             }
             case Stored.SameBody(var id) -> new IntakeResult.Duplicate(id, matchedBy(signal.key()));
             case Stored.DifferentBody(var id) -> {

@@ -1,6 +1,6 @@
 /**
  * Stores batches of signals in PostgreSQL. Start with {@code SignalWriter}. A batch takes one round trip and one
- * durable commit. Duplicates and large bodies take more round trips.
+ * durable commit ({@code PlainInsert}). Duplicates and large bodies take more round trips.
  *
  * <p>A unique key detects duplicates in the same transaction ({@code IdempotentInsert}). A sender that did not receive
  * the response can therefore retry and gets the same signal ID.

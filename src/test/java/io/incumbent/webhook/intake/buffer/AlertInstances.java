@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
-/** The intake of the instances "a" and "b" with a TradingView source, on a database that can reject either one. */
+/** The intake of the instances "a" and "b" (by default for TradingView), on a database that can reject either one. */
 final class AlertInstances {
     private static final String SECRET = "secret-of-this-test";
     private static final Map<String, String> SOURCES =
@@ -28,6 +28,10 @@ final class AlertInstances {
     private final FencedTestLeadership standby;
 
     AlertInstances(Map<String, String> settings) {
+        this(settings, SOURCES);
+    }
+
+    AlertInstances(Map<String, String> settings, Map<String, String> sources) {
         var url = LeadershipStoreFixture.on(PostgresServer.shared()).url;
         leader = FencedTestLeadership.at(url + "?ApplicationName=a", "a");
         standby = FencedTestLeadership.at(url + "?ApplicationName=b", "b");
@@ -47,8 +51,8 @@ final class AlertInstances {
                 "CREATE TRIGGER fault BEFORE INSERT ON signals EXECUTE FUNCTION inject_fault()",
                 "CREATE TRIGGER fault BEFORE INSERT OR UPDATE OF confirmed ON signal_requests"
                         + " EXECUTE FUNCTION inject_fault()");
-        a = IntakeFixture.ofSources(leader, settings, SOURCES, InstantSource.system());
-        b = IntakeFixture.ofSources(standby, settings, SOURCES, InstantSource.system());
+        a = IntakeFixture.ofSources(leader, settings, sources, InstantSource.system());
+        b = IntakeFixture.ofSources(standby, settings, sources, InstantSource.system());
     }
 
     static IntakeRequest alert(String action, String eventId, String... requestId) {
@@ -59,9 +63,8 @@ final class AlertInstances {
     /** Sends an alert, and reports a success response as the HTTP layer does. */
     static IntakeResult send(IntakeFixture instance, IntakeRequest request) {
         var result = instance.submit(request).toCompletableFuture().join();
-        if (result instanceof IntakeResult.Accepted || result instanceof IntakeResult.Duplicate) {
-            request.successSent().complete(null);
-        }
+        request.successSent()
+                .complete(result instanceof IntakeResult.Accepted || result instanceof IntakeResult.Duplicate);
         return result;
     }
 
@@ -90,7 +93,7 @@ final class AlertInstances {
         leader.execute("DELETE FROM faults WHERE instance = '" + name + "'");
         await().until(() -> instance.pendingRequests() == 0
                 && instance.flusher.retainedBytes() == 0
-                && instance.confirmations.pending().isEmpty());
+                && instance.confirmations.pending() == 0);
     }
 
     /** Ages everything that is buffered or stored. */
@@ -99,6 +102,7 @@ final class AlertInstances {
         b.advance(Duration.ofSeconds(seconds));
         leader.execute(
                 "UPDATE signal_requests SET arrived_at = arrived_at - interval '%d s'".formatted(seconds),
+                "UPDATE signal_requests SET open_until = open_until - interval '%d s'".formatted(seconds),
                 "UPDATE signals SET received_at = received_at - interval '%d s'".formatted(seconds));
     }
 

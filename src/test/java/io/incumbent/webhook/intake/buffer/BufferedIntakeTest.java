@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.wiring.FenceHold.Point;
+import io.incumbent.platform.auth.Hmac;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -22,14 +23,18 @@ import io.incumbent.webhook.signal.SignalBody;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the outage buffer against a database that rejects writes with the error of a read-only server. */
@@ -95,20 +100,85 @@ class BufferedIntakeTest {
                         Accepted.class, result -> assertThat(result.term()).isEqualTo(leader.term()));
     }
 
-    @Test
-    void buffersOnlyIfEnabledAndSenderDoesNotRetry() {
-        sendDuringOutage("retrying", "open");
-        assertThat(buffered()).isZero();
+    /** Each source has the settings in the first column, and receives a request with the header in the second. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            scheme=none                     | Idempotency-Key | ''                    | 1 | ''
+            scheme=none                     | X-Other         | ''                    | 0 | unavailable
+            scheme=none                     | X-Other         | outage-buffer=1m      | 1 | ''
+            scheme=none body-window=1m      | X-Other         | ''                    | 1 | ''
+            scheme=none retries=true        | Idempotency-Key | outage-buffer=1m      | 0 | ''
+            scheme=none                     | Idempotency-Key | outage-buffer=0s      | 0 | unavailable
+            scheme=none                     | Idempotency-Key | standby-policy=reject | 0 | unavailable
+            scheme=tradingview secret=$     | X-Other         | ''                    | 1 | ''
+            scheme=github secret=$ $HMAC    | X-Other         | ''                    | 1 | ''
+            scheme=sentry secret=$ $HMAC    | Request-ID      | ''                    | 0 | unavailable
+            scheme=intercom secret=$ $HMAC  | Idempotency-Key | ''                    | 0 | unavailable
+            """)
+    void buffersByDefaultOnlyIfResendIsUnambiguousAndReportsTheRest(
+            String source, String header, String setting, int expectedBuffered, String expectedReason) {
+        var sources = settings(
+                source.replace("$HMAC", "signature-header=X-Signature signature-prefix=v= signature-algorithm=sha256")
+                        .replace("$", SECRET),
+                "default.");
+        fixture = IntakeFixture.ofSources(leader, settings(setting, ""), sources, InstantSource.system());
+        var body = body("open");
+        var signature = HexFormat.of()
+                .formatHex(Hmac.of("SHA256", SECRET.getBytes(UTF_8)).compute(List.of(body)));
+        leader.execute("INSERT INTO faults VALUES ('', '25006')");
 
-        fixture = fixture(Map.of());
-        sendDuringOutage("alerts", "open");
-        assertThat(buffered()).isZero();
+        var request = SignalRequests.of(body, Map.of(header, List.of("1"), "X-Signature", List.of("v=" + signature)));
+
+        assertThat(fixture.submit(request).toCompletableFuture().join()).isEqualTo(new Unavailable());
+        await().untilAsserted(() -> {
+            assertThat(buffered()).isEqualTo(expectedBuffered);
+            assertThat(dropped()).isEqualTo(expectedReason.isEmpty() ? Map.of() : Map.of(expectedReason, 1));
+        });
+    }
+
+    private static Map<String, String> settings(String text, String prefix) {
+        return Stream.of(text.split(" ", -1))
+                .filter(setting -> !setting.isEmpty())
+                .map(setting -> setting.split("=", 2))
+                .collect(Collectors.toMap(parts -> prefix + parts[0], parts -> parts[1]));
+    }
+
+    @Test
+    void reportsAuthenticatedWebhookThatIsRefusedUnderOverload() throws Exception {
+        fixture = fixture(Map.of("outage-buffer", "0s", "max-waiting", "1"));
+        var otherWrite = leader.holdAt(Point.BEFORE_FENCE);
+        var _ = send("retrying", "other");
+        otherWrite.awaitReached();
+
+        assertThat(send("retrying", "retried").join()).isEqualTo(new Overloaded());
+        assertThat(send("alerts", "lost").join()).isEqualTo(new Overloaded());
+        otherWrite.release();
+
+        assertThat(dropped()).isEqualTo(Map.of("overloaded", 1));
+        assertThat(fixture.meters
+                        .get("incumbent.signals.lost")
+                        .tag("reason", "overloaded")
+                        .counter()
+                        .count())
+                .isOne();
+    }
+
+    @Test
+    void doesNotReportWebhookThatIsStoredAfterItsTimeout() throws Exception {
+        fixture = fixture(Map.of("outage-buffer", "0s"));
+        var write = leader.holdAt(Point.BEFORE_FENCE);
+
+        assertThat(send("alerts", "slow").join()).isEqualTo(new Unavailable());
+        write.release();
+
+        awaitStored("slow");
+        assertThat(dropped()).isEmpty();
     }
 
     @Test
     void backdatesArrivalButNotDueTime() throws Exception {
         var pause = leader.holdAt(Point.BEFORE_FENCE);
-        var _ = send("alerts", "open");
+        var _ = send("bodies", "open");
         pause.awaitReached();
         fixture.advance(Duration.ofMinutes(5));
         pause.release();
@@ -223,10 +293,13 @@ class BufferedIntakeTest {
     }
 
     private CompletableFuture<IntakeResult> send(String source, String action) {
-        var body = "{\"secret\":\"%s\",\"action\":\"%s\"}".formatted(SECRET, action);
         var head = SignalRequests.withSources(List.of(source)).head();
-        return fixture.submit(new IntakeRequest(head, new SignalBody(body.getBytes(UTF_8))))
+        return fixture.submit(new IntakeRequest(head, new SignalBody(body(action))))
                 .toCompletableFuture();
+    }
+
+    private static byte[] body(String action) {
+        return "{\"secret\":\"%s\",\"action\":\"%s\"}".formatted(SECRET, action).getBytes(UTF_8);
     }
 
     private void sendDuringOutage(String source, String... actions) {

@@ -50,11 +50,11 @@ class OutageBufferTest {
     }
 
     private static Entry<String> keyedEntry(String digest) {
-        return new Entry<>(UUID.randomUUID(), "source", "key", Optional.of(digest), 60, () -> Duration.ZERO, "");
+        return new Entry<>(UUID.randomUUID(), "source", "key", Optional.of(digest), false, 60, () -> Duration.ZERO, "");
     }
 
     private static Entry<String> entry(int bytes) {
         var id = UUID.randomUUID();
-        return new Entry<>(id, "source", id.toString(), Optional.empty(), bytes, () -> Duration.ZERO, "");
+        return new Entry<>(id, "source", id.toString(), Optional.empty(), false, bytes, () -> Duration.ZERO, "");
     }
 }

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the recognition of resends at the default settings, without the outage buffer. */
+/** Tests the recognition of resends on a schedule, without the outage buffer. */
 @NeedsServers
 class ResentAlertsTest {
     @AutoClose
-    private final AlertInstances group = new AlertInstances(Map.of());
+    private final AlertInstances group = new AlertInstances(Map.of("outage-buffer", "0s"));
 
     /** After 15 seconds, two resends have failed without being stored. */
     @ParameterizedTest
@@ -90,7 +90,7 @@ class ResentAlertsTest {
 
     @Test
     void requestIdAlsoCoversOtherSenders() {
-        var instance = IntakeFixture.of(group.leader, Map.of("body-window", "0s"));
+        var instance = IntakeFixture.of(group.leader, Map.of());
 
         assertThat(send(instance, alert("on", "", "1"))).isInstanceOf(Accepted.class);
         assertThat(send(instance, alert("on", "", "1"))).isInstanceOf(Duplicate.class);
@@ -103,16 +103,5 @@ class ResentAlertsTest {
         actions.forEach(action -> send(group.a, alert(action, "X-{{timenow}}")));
 
         assertThat(group.queue()).isEqualTo(actions);
-    }
-
-    @Test
-    void deletesRequestsThatHaveOutlivedEveryBuffer() {
-        for (var action : List.of("expired", "kept", "new")) {
-            group.advance(24 * 3600);
-            send(group.a, action);
-            group.recover("a");
-        }
-
-        assertThat(group.leader.rows("SELECT key FROM signal_requests")).hasSize(2);
     }
 }

@@ -5,6 +5,7 @@ import static io.incumbent.webhook.intake.parse.SourceRequests.hmac;
 import static io.incumbent.webhook.intake.parse.SourceRequests.parser;
 import static io.incumbent.webhook.intake.parse.SourceRequests.request;
 import static io.incumbent.webhook.intake.parse.SourceRequests.source;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,9 @@ import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.source.Reply;
 import io.incumbent.webhook.intake.source.Source;
+import io.incumbent.webhook.signal.SignalBody;
 import io.quarkus.runtime.configuration.ConfigurationException;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +38,25 @@ class HandshakesTest {
                 .contains("42");
         assertThat(get(source, "?hub.verify_token", token.substring(0, 2), "?hub.challenge", "42"))
                 .isEmpty();
+    }
+
+    @Test
+    void acknowledgesUnsignedCertificateCheckOfSlack() {
+        var parser = parser("scheme=slack; secret=the-secret");
+        var head = new IntakeRequest.Head(
+                List.of("s"),
+                _ -> List.of(),
+                _ -> List.of(),
+                Optional.of("application/x-www-form-urlencoded"),
+                List::of);
+        var command = new IntakeRequest(head, new SignalBody("command=%2Fdeploy&text=ssl_check%3D1".getBytes(UTF_8)));
+
+        parser.checkHead(head);
+        assertThat(post(parser, new IntakeRequest(head, new SignalBody("ssl_check=1&token=x".getBytes(UTF_8))))
+                        .status())
+                .isEqualTo(200);
+        assertThat(parser.replyToChallenge(command)).isEmpty();
+        assertThat(SignalRequests.isAccepted(parser, command)).isFalse();
     }
 
     @Test

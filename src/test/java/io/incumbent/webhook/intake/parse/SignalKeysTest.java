@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SignalKeysTest {
 
     private static final Map<String, String> POINTER_SETTINGS =
-            Map.of("key-pointer", "/data/id", "ordering-pointer", "/data/account");
+            Map.of("key-pointer", "/data/id", "ordering-pointer", "/data/account", "body-window", "5m");
 
     private final TestParser parser = SignalRequests.parser(POINTER_SETTINGS);
 
@@ -184,7 +184,8 @@ class SignalKeysTest {
     @ValueSource(strings = {"/a/01", "/a/-", "/a/2", "/a/99999999999999999999", "/a/+1", "/a/b", "/a/0/x"})
     void fallsBackToBodyKeyWhenPointerDoesNotMatch(String pointer) {
         var signal = SignalRequests.parseValid(
-                SignalRequests.parser(Map.of("key-pointer", pointer)), SignalRequests.of("{\"a\": [\"x\", 1]}"));
+                SignalRequests.parser(Map.of("key-pointer", pointer, "body-window", "5m")),
+                SignalRequests.of("{\"a\": [\"x\", 1]}"));
 
         assertThat(signal.key().text()).startsWith("sha256:");
     }

@@ -22,8 +22,9 @@ class SignalParserTest {
     private final TestParser parser = SignalRequests.parser(Map.of());
 
     @Test
-    void usesDigestOfCanonicalBodyAsDefaultKey() {
-        var signal = SignalRequests.parseValid(parser, SignalRequests.of(" { \"b\": 2.50, \"a\": [] } "));
+    void usesDigestOfCanonicalBodyAsKeyWithinBodyWindow() {
+        var withWindow = SignalRequests.parser(Map.of("body-window", "5m"));
+        var signal = SignalRequests.parseValid(withWindow, SignalRequests.of(" { \"b\": 2.50, \"a\": [] } "));
         var digest = Sha256.of("{\"a\":[],\"b\":2.5}".getBytes(UTF_8));
 
         assertThat(signal.bodyDigest()).isEqualTo(digest);

@@ -45,8 +45,8 @@ class SourcesTest {
 
         assertThat(SignalRequests.parseValid(parser, request("s", "{\"id\":\"evt_1\"}", headers))
                         .key()
-                        .isDerivedFromBody())
-                .isTrue();
+                        .text())
+                .startsWith("request:");
         assertThat(SignalRequests.isAccepted(parser, request("s", "{\"id\":\"evt_2\"}", headers)))
                 .isFalse();
     }
@@ -207,7 +207,7 @@ class SourcesTest {
             secrets=the-secret | secrets has no effect
             signature-header=X-Signature | signature-header has no effect
             scheme=none; secret=the-secret | secret has no effect, because the scheme 'none'
-            scheme=paypal; secret=the-secret | secret has no effect
+            scheme=paypal | secret is
             scheme=gitlab; secret=the-secret; signed={body} | signed has no effect, because the scheme 'gitlab'
             scheme=graph; secret=the-secret; body=any | body has no effect
             scheme=graph; secret=the-secret; signature-header=X | signature-header has no effect

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.incumbent.webhook.intake.resend.ResendMatcher.Request;
-import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
+import io.incumbent.webhook.intake.source.Resends;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ class ResendMatcherTest {
     private static final int EVENT_B = 1;
     private static final int EVENT_C = 2;
 
-    private final ResendMatcher matcher = new ResendMatcher(new Resends(3, Duration.ofSeconds(5)));
+    private final ResendMatcher matcher = new ResendMatcher(new Resends.Scheduled(3, Duration.ofSeconds(5)));
 
     /** A request, and the event that the matcher must assign it to. */
     record Arrival(Request request, int event) {}

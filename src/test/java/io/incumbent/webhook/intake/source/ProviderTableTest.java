@@ -21,8 +21,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the rules that {@code senders.properties} states for its entries. */
 class ProviderTableTest {
 
-    private static final Set<String> INTERNAL_SETTINGS =
-            Set.of("secret-format", "signed-id", "resends", "resend-interval");
+    private static final Set<String> INTERNAL_SETTINGS = Set.of(
+            "secret-format",
+            "signed-id",
+            "resends",
+            "resend-interval",
+            "retry-period",
+            "request-id",
+            "retry-changes-body");
 
     static Stream<Provider> providers() {
         return ProviderTable.load().values().stream().filter(provider -> provider.status() != Provider.Status.GENERIC);
@@ -45,6 +51,12 @@ class ProviderTableTest {
                     .containsAllEntriesOf(
                             Map.of("retries", "false", "retries-may-differ", "false", "body-window", "0s"));
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("providers")
+    void authenticatesItsRequests(Provider provider) {
+        assertThat(provider.kind()).isNotEqualTo(Provider.Kind.NONE);
     }
 
     @Test
@@ -70,6 +82,7 @@ class ProviderTableTest {
         var provider = Objects.requireNonNull(ProviderTable.load().get(scheme));
         var settings = new HashMap<>(provider.settings());
         settings.remove("retries-may-differ");
+        settings.remove("retry-period");
         settings.putAll(Map.of("scheme", provider.kind().name().toLowerCase(Locale.ROOT), "secret", "the-secret"));
         var environment = new HashMap<String, String>();
         settings.forEach((name, value) -> environment.put(
@@ -87,7 +100,7 @@ class ProviderTableTest {
                 Map.of("incumbent.sources.shop.scheme", scheme, "incumbent.sources.shop.secret", "the-secret")));
         assertThat(sources)
                 .usingRecursiveComparison()
-                .ignoringFieldsMatchingRegexes(".*authentication.*")
+                .ignoringFieldsMatchingRegexes(".*authentication.*", ".*resends.*")
                 .isEqualTo(builtIn);
     }
 }

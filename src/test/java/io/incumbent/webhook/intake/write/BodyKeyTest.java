@@ -31,14 +31,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests deduplication of signals that have no idempotency key. An identical body is a duplicate within the
- * deduplication window. After the window has passed, the next copy is stored as a new signal.
+ * Tests deduplication of signals that have no idempotency key, with a body window. An identical body is a duplicate
+ * within the window. After the window has passed, the next copy is stored as a new signal.
  */
 @Timeout(60)
 @NeedsServers
 class BodyKeyTest {
 
-    private static final Map<String, String> STORE_ON_STANDBY = Map.of("standby-policy", "store");
+    private static final Map<String, String> WINDOW = Map.of("body-window", "5m");
+    private static final Map<String, String> STORE_ON_STANDBY = Map.of("standby-policy", "store", "body-window", "5m");
     private static final String EXPIRE_WINDOW_SQL =
             "UPDATE signals SET received_at = received_at - interval '6 minutes'";
 
@@ -68,7 +69,7 @@ class BodyKeyTest {
 
     @Test
     void deduplicatesIdenticalBodyOnlyWithinWindow() throws Exception {
-        var fixture = IntakeFixture.of(leader, Map.of());
+        var fixture = IntakeFixture.of(leader, WINDOW);
         var firstId = assertAccepted(send(fixture, "{\"power\": \"on\"}"));
         assertAccepted(send(fixture, "{\"power\": \"off\"}"));
 
@@ -83,7 +84,7 @@ class BodyKeyTest {
 
     @Test
     void backwardClockJumpDoesNotDeduplicateIndefinitely() throws Exception {
-        var fixture = IntakeFixture.of(leader, Map.of());
+        var fixture = IntakeFixture.of(leader, WINDOW);
         var first = assertAccepted(send(fixture, "{}"));
         leader.execute("UPDATE signals SET received_at = clock_timestamp() + interval '4 minutes'");
         assertThat(send(fixture, "{}")).isEqualTo(new Duplicate(first, MatchedBy.BODY));
@@ -95,7 +96,7 @@ class BodyKeyTest {
 
     @Test
     void explicitKeyRemainsDuplicateAfterWindow() throws Exception {
-        var fixture = IntakeFixture.of(leader, Map.of());
+        var fixture = IntakeFixture.of(leader, WINDOW);
         var first = assertAccepted(fixture.sendAndWait("k", "{}"));
         leader.execute(EXPIRE_WINDOW_SQL);
 
@@ -104,7 +105,7 @@ class BodyKeyTest {
 
     @Test
     void explicitKeyDoesNotCollideWithIdenticalBodyKey() throws Exception {
-        var fixture = IntakeFixture.of(leader, Map.of());
+        var fixture = IntakeFixture.of(leader, WINDOW);
         var bodyKeyId = assertAccepted(send(fixture, "{}"));
         var key = leader.rows("SELECT key FROM signals").getFirst();
 
@@ -112,13 +113,6 @@ class BodyKeyTest {
 
         assertThat(fixture.sendAndWait(key, "{}")).isEqualTo(new Duplicate(explicitKeyId, MatchedBy.KEY));
         assertThat(send(fixture, "{}")).isEqualTo(new Duplicate(bodyKeyId, MatchedBy.BODY));
-    }
-
-    @Test
-    void storesEveryRequestWhenWindowIsDisabled() throws Exception {
-        var fixture = IntakeFixture.of(leader, Map.of("body-window", "0"));
-
-        assertThat(assertAccepted(send(fixture, "{}"))).isNotEqualTo(assertAccepted(send(fixture, "{}")));
     }
 
     /**
@@ -170,7 +164,7 @@ class BodyKeyTest {
 
     @Test
     void retentionSkipsSignalLockedForDeduplication() throws Exception {
-        var fixture = IntakeFixture.of(leader, Map.of());
+        var fixture = IntakeFixture.of(leader, WINDOW);
         assertAccepted(send(fixture, "{}"));
         backdateCompletedSignal();
 
@@ -232,7 +226,7 @@ class BodyKeyTest {
 
     private static SignalRow row(String body) {
         return new SignalRow(
-                UUID.randomUUID(), SignalRequests.parseValid(SignalRequests.parser(Map.of()), SignalRequests.of(body)));
+                UUID.randomUUID(), SignalRequests.parseValid(SignalRequests.parser(WINDOW), SignalRequests.of(body)));
     }
 
     private static IntakeResult send(IntakeFixture fixture, String body) throws Exception {

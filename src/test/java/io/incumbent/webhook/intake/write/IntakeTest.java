@@ -199,7 +199,7 @@ class IntakeTest {
         try (var connection = PostgresServer.connect(url)) {
             for (int i = 0; i < 20; i++) {
                 var signal = SignalRequests.parseValid(parser, IntakeFixture.request("key-" + i, "{}"));
-                insert.insertNewStatement(List.of(new SignalRow(new SignalIds().next(), signal)))
+                insert.insertNewStatement(List.of(new SignalRow(new SignalIds().next(), signal)), Optional.empty())
                         .run(connection, term);
             }
 

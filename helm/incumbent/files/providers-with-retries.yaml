@@ -1,0 +1,20 @@
+# Generated from senders.properties by `make chart-docs`.
+- alertmanager
+- asana
+- eventgrid
+- graph
+- linear
+- meta
+- paddle
+- pagerduty
+- paypal
+- paystack
+- razorpay
+- sendgrid
+- shopify
+- square
+- stripe
+- telegram
+- vercel
+- workos
+- zoom
