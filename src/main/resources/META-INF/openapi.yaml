@@ -692,8 +692,9 @@ paths:
         Stores the webhook as a signal, unless it is a duplicate. An accepted signal is durable and is processed by the
         leader. The deduplication key is taken from the first of these that is present: the `webhook-id` header, the
         `Idempotency-Key` header, or the body field at the configured JSON pointer. Each key is stored only once per
-        source. If there is no key, an identical body counts as a duplicate within `incumbent.signals.body-window`.
-        Retry the request if you receive HTTP 503 or no response.
+        source. Without a key, a request is a duplicate only if it repeats one that did not receive a success response,
+        or an identical body within a positive `incumbent.signals.body-window`. The query string is stored without
+        secrets. Retry the request if you receive HTTP 503 or no response.
       operationId: takeSignal
       security: [{signature: []}, {token: []}]
       parameters:
@@ -715,8 +716,8 @@ paths:
         - name: Incumbent-Request-Id
           in: header
           description: >-
-            A value that the load balancer generates for each incoming request. If a webhook has no key and is not
-            deduplicated by body, requests with the same value and body are duplicates. Never use a constant. An
+            A value that the load balancer generates for each incoming request. If a webhook has no key and no body
+            window applies, requests with the same value and content are duplicates. Never use a constant. An
             unexpanded placeholder, such as `$request_id`, is ignored.
           schema: {type: string}
         - name: traceparent
@@ -1730,7 +1731,8 @@ components:
         ageSeconds: {type: number, format: double, examples: [0.012],
           description: The number of seconds since the signal was received.}
         headers: {type: object, additionalProperties: {type: string}, examples: [{X-GitHub-Event: push}],
-          description: The webhook headers that were retained. Present only for configured sources.}
+          description: "The webhook headers that were retained, and its query string as `Incumbent-Query`. Present only
+            for a configured source or a query string."}
         bodyBase64: {type: string, examples: [YT1iJmM9ZA==],
           description: "The Base64-encoded body, present if the body is not JSON or is JSON that many parsers cannot
             read, such as very deeply nested JSON. In that case, `body` is null."}
@@ -2642,7 +2644,8 @@ components:
         attempts: {type: array, items: {$ref: "#/components/schemas/Attempt"},
           description: "The most recent attempts, oldest first. Omitted in lists."}
         headers: {type: object, additionalProperties: {type: string}, examples: [{X-GitHub-Event: push}],
-          description: The webhook headers that were retained. Present only for configured sources.}
+          description: "The webhook headers that were retained, and its query string as `Incumbent-Query`. Present only
+            for a configured source or a query string."}
         bodyBase64: {type: string, examples: [YT1iJmM9ZA==],
           description: "The Base64-encoded body, present if the body is not JSON or is JSON that many parsers cannot
             read, such as very deeply nested JSON. In that case, `body` is null."}

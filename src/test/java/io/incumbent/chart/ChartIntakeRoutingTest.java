@@ -34,16 +34,18 @@ class ChartIntakeRoutingTest {
 
     @Test
     void routesOnlySourcesThatDoNotRetryToAllInstances() throws Exception {
-        assertIntakePaths("""
+        assertIntakePaths(
+                """
                 incumbent:
                   sources:
                     code: {scheme: github}
+                    custom: {scheme: hmac}
                     github: {scheme: stripe}
                     overridden: {scheme: github, retries: true}
                     payments: {scheme: stripe, retries: false}
                     plain: {url: "http://orders"}
                     quoted: {retries: "false"}
-                """, "/signals/code", "/signals/payments", "/signals/quoted");
+                """, "/signals/code", "/signals/custom", "/signals/payments", "/signals/plain", "/signals/quoted");
     }
 
     @Test

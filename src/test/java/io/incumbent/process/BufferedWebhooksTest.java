@@ -5,6 +5,7 @@ import static io.restassured.RestAssured.given;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.hamcrest.Matchers.contains;
 
 import io.incumbent.Extended;
 import io.incumbent.stores.NeedsProcesses;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Sends TradingView alerts to a real instance while PostgreSQL is unavailable. */
+/** Sends webhooks to real instances with the default outage buffer while PostgreSQL is unavailable. */
 @Timeout(200)
 @NeedsProcesses
 @Extended
@@ -52,6 +53,9 @@ class BufferedWebhooksTest {
                 "INCUMBENT_SIGNALS_ORDERING_POINTER", "/account",
                 "INCUMBENT_SOURCES_BOT_SCHEME", "tradingview",
                 "INCUMBENT_SOURCES_BOT_SECRET", SECRET,
+                "INCUMBENT_SOURCES_SHOP_SCHEME", "token",
+                "INCUMBENT_SOURCES_SHOP_SIGNATURE_HEADER", "?token",
+                "INCUMBENT_SOURCES_SHOP_SECRET", SECRET,
                 "INCUMBENT_DISPATCH_CLAIM_LEASE", "4s",
                 "INCUMBENT_DISPATCH_URL", target.url().toString()));
         cluster = InstanceCluster.of(settings);
@@ -80,6 +84,36 @@ class BufferedWebhooksTest {
         postgres.startAgain();
 
         awaitDelivered(1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
+    }
+
+    @Test
+    void deliversCustomWebhookWithKeyAndReportsOneWithout() throws IOException {
+        var leader = cluster.scaleAndAwaitLeader(2);
+        var standby = cluster.others(leader).getFirst();
+        var path = "/signals/shop?source=newsletter&token=" + SECRET + "&order=7";
+        postgres.stop();
+
+        given(at(standby.httpPort()))
+                .header("Idempotency-Key", "1")
+                .body("{\"number\": 1}")
+                .post(path)
+                .then()
+                .statusCode(503);
+        given(at(standby.httpPort())).body("{\"number\": 2}").post(path).then().statusCode(503);
+        await().atMost(TIMEOUT)
+                .until(() -> cluster.metric(standby, "incumbent_signals_lost_total", "unavailable") == 1);
+        postgres.startAgain();
+
+        awaitDelivered(1);
+        assertThat(target.requests().getFirst().header("incumbent-query")).contains("source=newsletter&order=7");
+        await().atMost(TIMEOUT).untilAsserted(() -> given(at(leader.httpPort()))
+                .get("/status")
+                .then()
+                .body(
+                        "deliveries.rejected.source",
+                        contains("shop"),
+                        "deliveries.rejected.reason",
+                        contains("unavailable")));
     }
 
     @Test

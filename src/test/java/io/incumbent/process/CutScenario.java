@@ -12,6 +12,7 @@ import static io.incumbent.process.CutSteps.CORDON_VICTIM;
 import static io.incumbent.process.CutSteps.CRASHED_LEADER;
 import static io.incumbent.process.CutSteps.DELIVERED;
 import static io.incumbent.process.CutSteps.EMPTY_SCHEMA;
+import static io.incumbent.process.CutSteps.FAILED_REQUEST;
 import static io.incumbent.process.CutSteps.FAILING_PROGRAM;
 import static io.incumbent.process.CutSteps.FAILOVER;
 import static io.incumbent.process.CutSteps.FENCED_WRITE;
@@ -101,6 +102,8 @@ enum CutScenario {
     HUGE_RESEND_MATCHING("INTO signal_requests", PUSH.then(ALERTS).then(AS_STANDBY), HUGE_ALERT, DELIVERED),
     RESEND_MATCHING("INTO signal_requests", PUSH.then(ALERTS).then(AS_STANDBY), ALERT, DELIVERED),
     RESEND_CONFIRMATION("SET confirmed", PUSH.then(ALERTS).then(AS_STANDBY), ALERT, DELIVERED),
+    MATCHED_CONFIRMATION(
+            "r SET confirmed", PUSH.then(AS_LEADER).then(victim(WEBHOOK)).then(FAILED_REQUEST), WEBHOOK, DELIVERED),
     ORDERED_ARRIVAL("incumbent arrivals", PUSH.then(ALERTS).then(ORDERED_BUFFER).then(AS_STANDBY), ALERT, DELIVERED),
     SCHEDULE("INTO signals", PUSH.then(MISSED_RUN), START, DELIVERED),
 

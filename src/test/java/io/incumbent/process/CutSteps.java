@@ -47,7 +47,7 @@ final class CutSteps {
     static final Step ORDERED_BUFFER = set("SIGNALS_OUTAGE_BUFFER", "5m").then(ORDERING_KEY);
     static final Step RIDE_THROUGH =
             set("ELECTION_DATABASE_OUTAGE", "ride-through").then(set("ELECTION_TTL", "7s"));
-    static final Step SHORT_RETENTION = set("SIGNALS_RETENTION", "5s").then(set("SIGNALS_BODY_WINDOW", "0s"));
+    static final Step SHORT_RETENTION = set("SIGNALS_RETENTION", "5s");
     static final Step SHORT_HISTORY = set("HISTORY_RETENTION", "5s");
     static final Step EMPTY_SCHEMA =
             sql("DROP SCHEMA incumbent CASCADE; CREATE SCHEMA incumbent AUTHORIZATION incumbent_owner")
@@ -149,6 +149,10 @@ final class CutSteps {
     static final Step FAILOVER = survivor(LEADS);
     static final Step SWITCHOVER = successor(START).then(successor(TAKES_OVER));
     static final Step DELIVERED = group -> group.awaitRow(ALL_COMPLETED);
+
+    /** Makes the stored request look as if it had failed, so that the next equal one is its resend. */
+    static final Step FAILED_REQUEST =
+            group -> group.awaitRow("UPDATE signal_requests SET confirmed = false WHERE confirmed RETURNING 1");
 
     static final Step SIGNALS_DELETED = group -> group.awaitRow("SELECT 1 FROM signals HAVING count(*) = 0");
     static final Step TABLES_UNLOCKED = group -> group.awaitRow("""

@@ -4,7 +4,7 @@
  *
  * <ul>
  *   <li>{@code parse} authenticates a request and turns it into a signal, using the settings in {@code source}.
- *   <li>{@code write} stores batches of signals, and {@code resend} recognizes resends that have no event ID.
+ *   <li>{@code write} stores batches of signals, and {@code resend} recognizes resends that have no key.
  *   <li>{@code buffer} keeps webhooks during a database outage, and {@code rejection} reports lost ones.
  * </ul>
  *

@@ -218,6 +218,20 @@ class QueueOperationsTest {
     }
 
     @Test
+    void deleteErasesTheCopiesThatResendsHaveLeft() throws SQLException {
+        var ids = queue.insertSignals(2);
+        queue.execute("""
+                INSERT INTO signal_requests (group_name, source, key, body_digest, arrived_at, duplicate_of, body)
+                SELECT group_name, source, 'resend ' || id, body_digest, now(), id, body FROM signals
+                """);
+
+        operations.delete(ids.getFirst(), COMMAND);
+
+        assertThat(queue.queryColumn("SELECT key FROM signal_requests WHERE body IS NOT NULL"))
+                .containsExactly("resend " + ids.getLast());
+    }
+
+    @Test
     void deleteRefusesADeliveryUntilItsClaimExpires() throws SQLException {
         var id = queue.insertSignals(1).getFirst();
         claim();

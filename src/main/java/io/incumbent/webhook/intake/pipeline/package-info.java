@@ -1,6 +1,6 @@
 /**
  * Runs a webhook request through the steps of intake. The HTTP layer calls {@code Intake}. Start with its
- * implementation, {@code IntakePipeline}.
+ * implementation, {@code IntakePipeline}, which passes each parsed signal to {@code SignalRouter}.
  *
  * <p>After parsing, the instance checks in memory whether it is the leader, so that requests that a standby rejects put
  * no load on the database. The leader stores the signal in a transaction that also verifies in PostgreSQL that its term
