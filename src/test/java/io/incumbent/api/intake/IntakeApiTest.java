@@ -219,7 +219,8 @@ class IntakeApiTest {
                 .statusCode(200);
 
         assertThat(intake.lastRequest()).hasValueSatisfying(request -> {
-            assertThat(request.head().sourceNames()).containsExactly("a", "b");
+            assertThat(request.head().sourceNames()).containsExactly("a");
+            assertThat(request.head().values().queryString()).isEqualTo("?source=b");
             assertThat(request.head().headers().apply("webhook-id")).containsExactly("abc");
             assertThat(request.head().headers().apply("x-two")).containsExactly("1", "2");
             assertThat(request.head().headers().apply("none")).isEmpty();

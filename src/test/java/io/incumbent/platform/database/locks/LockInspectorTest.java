@@ -123,9 +123,12 @@ class LockInspectorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"requests.sql, lock_bodies", "arrival_order.sql, lock_source", "queue_operations.sql, lock_beginnings"})
+    @CsvSource({"requests.sql, lock_bodies", "arrival_order.sql, lock_sources", "queue_operations.sql, lock_beginnings"
+    })
     void recognizesHoldersOfQueueLocks(String file, String name) throws Exception {
-        var statements = ("BEGIN;" + SqlStatement.load("webhook/" + file, name)).replace("?", "'{a}'");
+        var statements = ("BEGIN;" + SqlStatement.load("webhook/" + file, name))
+                .replace("WHEN ?", "WHEN false")
+                .replace("?", "'{1}'");
 
         assertTerminatedAfter(
                 WRITE_LIMIT, stalled(APPLICATION, statements.split(";", -1)).pid());
