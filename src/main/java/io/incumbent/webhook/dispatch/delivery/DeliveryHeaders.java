@@ -7,6 +7,7 @@ import io.incumbent.webhook.signal.TraceContext;
 import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,12 @@ record DeliveryHeaders(
      * inconsistently.
      */
     private static final Pattern PRINTABLE_ASCII = Pattern.compile("[!-~]([ -~]*[!-~])?");
+
+    /**
+     * The Svix libraries read these headers in preference to the Standard Webhooks headers, so they would verify the
+     * sender's signature instead of Incumbent's.
+     */
+    private static final List<String> SVIX_SIGNATURE_HEADERS = List.of("svix-id", "svix-timestamp", "svix-signature");
 
     private static final DateTimeFormatter ISO_MILLIS =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
@@ -59,6 +66,7 @@ record DeliveryHeaders(
             trace.tracestate().ifPresent(state -> headers.put(TraceContext.TRACESTATE, state));
         });
         signer.ifPresent(secrets -> {
+            SVIX_SIGNATURE_HEADERS.forEach(headers::remove);
             var now = clock.instant();
             headers.put(StandardWebhooks.ID_HEADER, id);
             headers.put(StandardWebhooks.TIMESTAMP_HEADER, String.valueOf(now.getEpochSecond()));
