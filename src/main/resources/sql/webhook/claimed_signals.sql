@@ -7,6 +7,10 @@
 --
 -- The attempt history in past keeps 50 entries, so that the row of a signal that fails for days does not grow without
 -- bound.
+--
+-- The details are sent as UTF-8 bytes, because PostgreSQL rejects a text parameter that has no equivalent in the
+-- database's encoding. Unless that encoding accepts every character, bytes outside ASCII are stored as octal escapes.
+-- encode also doubles each backslash, which replace undoes.
 
 -- name: select_held_claims
 SELECT d.signal, i.n
@@ -49,9 +53,11 @@ RETURNING held.n;
 -- Records successful deliveries. This common case has its own statement, because settle is 20% slower per row.
 UPDATE deliveries d
    SET status = 'COMPLETED', finished_at = clock_timestamp(), detail = i.detail
-  FROM (SELECT *, :group_name::text AS group_name, 'PROCESSING' AS status
-          FROM unnest(:signals::uuid[], :owners::text[], :attempts::int[], :details::text[])
-               WITH ORDINALITY AS h (signal, owner, attempt, detail, n) OFFSET 0) AS i
+  FROM (SELECT *, :group_name::text AS group_name, 'PROCESSING' AS status,
+               CASE WHEN getdatabaseencoding() IN ('UTF8', 'SQL_ASCII') THEN convert_from(utf8, 'UTF8')
+                    ELSE left(replace(encode(utf8, 'escape'), repeat(chr(92), 2), chr(92)), 500) END AS detail
+          FROM unnest(:signals::uuid[], :owners::text[], :attempts::int[], :details::bytea[])
+               WITH ORDINALITY AS h (signal, owner, attempt, utf8, n) OFFSET 0) AS i
  WHERE d.signal = i.signal AND d.group_name = i.group_name AND d.status = i.status
    AND d.claimed_by = i.owner AND d.attempt = i.attempt;
 
@@ -108,10 +114,12 @@ UPDATE deliveries d
               'from', d.claimed_at, 'to', clock_timestamp(), 'outcome', 'failed', 'detail', i.detail))
            ELSE d.past END
   FROM (SELECT *, :group_name::text AS group_name, 'PROCESSING' AS status, :term::bigint AS term,
-               :instance::text AS leader
+               :instance::text AS leader,
+               CASE WHEN getdatabaseencoding() IN ('UTF8', 'SQL_ASCII') THEN convert_from(utf8, 'UTF8')
+                    ELSE left(replace(encode(utf8, 'escape'), repeat(chr(92), 2), chr(92)), 500) END AS detail
           FROM unnest(:signals::uuid[], :owners::text[], :attempts::int[], :outcomes::text[], :delays_ms::bigint[],
-                      :details::text[])
-               WITH ORDINALITY AS h (signal, owner, attempt, outcome, delay_ms, detail, n) OFFSET 0) AS i
+                      :details::bytea[])
+               WITH ORDINALITY AS h (signal, owner, attempt, outcome, delay_ms, utf8, n) OFFSET 0) AS i
  WHERE d.signal = i.signal AND d.group_name = i.group_name AND d.status = i.status
    AND d.claimed_by = i.owner AND d.attempt = i.attempt
    AND (i.term IS NULL OR d.claimed_term = i.term OR d.claimed_by = i.leader)

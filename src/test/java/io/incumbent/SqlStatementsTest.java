@@ -182,6 +182,7 @@ class SqlStatementsTest {
             webhook/claim.sql              | 2 | AND d.signal <> ALL                | SKIP LOCKED
             webhook/claimed_signals.sql    | 6 | WHERE d.signal = i.signal          | i.attempt
             webhook/claimed_signals.sql    | 3 | SELECT d.signal, i.n               | i.attempt
+            webhook/claimed_signals.sql    | 2 | CASE WHEN getdatabaseencoding      | AS detail
             webhook/manual_retry.sql       | 2 | UPDATE deliveries                  | ORDER BY arrival)
             webhook/manual_retry.sql       | 2 | WHERE d.group_name = :group_name   | 'infinity')))
             webhook                        | 4 | CASE WHEN jsonb_array_length       | 'to',

@@ -134,6 +134,11 @@ public final class PostgresServer implements AutoCloseable {
         return newDatabase("");
     }
 
+    /** Like {@link #newDatabase()}, but with the given server encoding. */
+    public String newDatabaseWithEncoding(String encoding) {
+        return newDatabase(" TEMPLATE template0 LOCALE 'C' ENCODING '" + encoding + "'");
+    }
+
     /**
      * Creates a database with Incumbent's tables and returns its URL. It is copied from a template, which is much
      * faster than running the migrations.
@@ -141,10 +146,21 @@ public final class PostgresServer implements AutoCloseable {
     public synchronized String migratedDatabase() {
         if (templateDatabase.isEmpty()) {
             var url = newDatabase();
-            Flyway.configure().dataSource(url, USER, password).load().migrate();
+            migrate(url);
             templateDatabase = databaseName(url);
         }
         return newDatabase(" TEMPLATE " + templateDatabase);
+    }
+
+    /** Like {@link #migratedDatabase()}, but with the given server encoding. */
+    public String migratedDatabase(String encoding) {
+        var url = newDatabaseWithEncoding(encoding);
+        migrate(url);
+        return url;
+    }
+
+    private void migrate(String url) {
+        Flyway.configure().dataSource(url, USER, password).load().migrate();
     }
 
     /** Creates a copy of a database that has no sessions, and returns its URL. */

@@ -59,7 +59,17 @@ public final class QueueDatabase implements AutoCloseable {
     }
 
     public QueueDatabase(PostgresServer server) {
-        this(server.migratedDatabase());
+        this(server, server.migratedDatabase());
+    }
+
+    /** Creates a database with the given server encoding on the shared test server. */
+    public static QueueDatabase withEncoding(String encoding) {
+        return new QueueDatabase(
+                PostgresServer.shared(), PostgresServer.shared().migratedDatabase(encoding));
+    }
+
+    private QueueDatabase(PostgresServer server, String url) {
+        this(url);
         if (server.majorVersion() < 18) {
             PostgresServer.execute(url, CREATE_UUIDV7);
         }

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.dispatch.queue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Comparator.comparing;
 
 import io.incumbent.election.Term;
@@ -45,9 +46,9 @@ final class OutcomeStatement {
             Consumer<ClaimHandle> onSettled,
             Consumer<Instant> onDue) {
         var handles = ClaimHandles.of(outcomes.keySet());
-        var details = Sql.column(handles.list().stream().map(outcomes::get).toList(), String[]::new, Outcome::detail);
+        var batch = handles.list().stream().map(outcomes::get).toList();
         return handles.bindTo(COMPLETE, group)
-                .with("details", details)
+                .with("details", details(batch))
                 .then(handles.bindTo(UNBLOCK_AFTER_COMPLETED, group))
                 .withGenericPlan()
                 .onEachRow(row -> {
@@ -80,7 +81,7 @@ final class OutcomeStatement {
                 .with("instance", identity.instance())
                 .with("outcomes", Sql.column(batch, String[]::new, Outcome::code))
                 .with("delays_ms", Sql.column(batch, Long[]::new, OutcomeStatement::delayMillis))
-                .with("details", Sql.column(batch, String[]::new, Outcome::detail))
+                .with("details", details(batch))
                 .query(connection, row -> {
                     var source = row.getString("source");
                     Sql.optionalString(row, "ended_key")
@@ -109,6 +110,13 @@ final class OutcomeStatement {
                 .with("ordering_keys", Sql.column(keys, String[]::new, OrderingKey::name))
                 .query(connection, row -> Sql.optionalInstant(row, "due_at"))
                 .forEach(dueAt -> dueAt.ifPresent(onDue));
+    }
+
+    /** Encodes the details as UTF-8, which replaces unpaired surrogates. No database encoding can store NUL. */
+    private static Object details(List<Outcome> batch) {
+        return Sql.column(batch, byte[][]::new, outcome -> outcome.detail()
+                .replace('\0', ' ')
+                .getBytes(UTF_8));
     }
 
     private static Long delayMillis(Outcome outcome) {
