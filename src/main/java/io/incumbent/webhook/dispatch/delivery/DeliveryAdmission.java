@@ -103,18 +103,22 @@ final class DeliveryAdmission {
         adjustInFlight(delivery.signal(), -1);
     }
 
-    /** Ends a delivery, and updates the target's limits according to its result. */
-    synchronized void completeDelivery(Admission.Admitted delivery, Outcome outcome, Verdict verdict) {
+    /**
+     * Ends a delivery, and updates the target's limits according to its result.
+     *
+     * @param summary describes the result in log messages
+     */
+    synchronized void completeDelivery(Admission.Admitted delivery, Outcome outcome, Verdict verdict, String summary) {
         long now = ticker.nanos();
         var permit = delivery.permit();
         if (outcome instanceof Outcome.Requeued) {
             limits.releasePermit(permit); // The attempt does not count, so neither does its verdict.
         } else {
             switch (verdict) {
-                case Verdict.Healthy _ -> logBreakerChange(limits.recordSuccess(permit, now), outcome, now);
+                case Verdict.Healthy _ -> logBreakerChange(limits.recordSuccess(permit, now), summary, now);
                 case Verdict.Failing(var unreachable) ->
-                    logBreakerChange(limits.recordFailure(permit, unreachable, now), outcome, now);
-                case Verdict.Throttling(var retryAfter) -> handleThrottling(delivery, retryAfter, outcome, now);
+                    logBreakerChange(limits.recordFailure(permit, unreachable, now), summary, now);
+                case Verdict.Throttling(var retryAfter) -> handleThrottling(delivery, retryAfter, summary, now);
                 case Verdict.Inconclusive _ -> limits.recordInconclusive(permit, now);
             }
         }
@@ -122,7 +126,7 @@ final class DeliveryAdmission {
     }
 
     /** Handles a throttling response. If only one tenant is throttled, deliveries for the other tenants continue. */
-    private void handleThrottling(Admission.Admitted delivery, Duration retryAfter, Outcome outcome, long now) {
+    private void handleThrottling(Admission.Admitted delivery, Duration retryAfter, String summary, long now) {
         var tenant = tenantHolds.findTenant(delivery.signal());
         tenant.ifPresent(it -> tenantHolds.hold(it, retryAfter, now));
         if (tenant.isPresent() && tenantHolds.heldCount(now) < MIN_TENANTS_FOR_TARGET_THROTTLING) {
@@ -134,25 +138,25 @@ final class DeliveryAdmission {
             LOG.warn(LogMessage.of("delivery target is throttling requests; deliveries paused")
                     .with("target", targetName)
                     .with("pauseMs", limits.remainingHold(now).toMillis())
-                    .with("last", outcome.detail()));
+                    .with("last", summary));
         }
     }
 
-    private void logBreakerChange(BreakerChange change, Outcome outcome, long now) {
+    private void logBreakerChange(BreakerChange change, String summary, long now) {
         switch (change) {
             case OPENED -> {
                 breakerOpenedAt = now;
                 LOG.warn(LogMessage.of("delivery target is failing; circuit breaker opened and deliveries paused")
                         .with("target", targetName)
                         .with("pauseMs", limits.remainingOpenTime(now).toMillis())
-                        .with("last", outcome.detail()));
+                        .with("last", summary));
             }
             case RETRIES_PAUSED -> {
                 if (LOG.isDebugEnabled()) {
                     LOG.debug(LogMessage.of("retries keep failing; retries paused")
                             .with("target", targetName)
                             .with("pauseMs", limits.remainingRetryPause(now).toMillis())
-                            .with("last", outcome.detail()));
+                            .with("last", summary));
                 }
             }
             case CLOSED -> logRecovery(Duration.ofNanos(now - breakerOpenedAt));

@@ -39,7 +39,7 @@ final class FailureLog {
                     .with("target", targetName)
                     .with("signal", signal.handle().signal())
                     .with("trace", signal.trace().map(TraceContext::traceId).orElse("none"))
-                    .withQuoted("error", outcome.detail()));
+                    .withQuoted("error", result.summary()));
         }
     }
 

@@ -96,7 +96,7 @@ public final class HttpDelivery implements DeliveryHandler {
                 CompletableFuture.completedFuture(delivery)
                         .thenCompose(admitted -> attempt(admitted, permission, startNanos))
                         .exceptionally(error -> failAfterInternalError(delivery, error))
-                        .thenApply(outcome -> recordOutcome(signal, outcome, startNanos))
+                        .thenApply(outcome -> recordOutcome(outcome, startNanos))
                         .whenComplete((_, _) -> capacityListeners.forEach(Runnable::run));
             case Admission.Rejected(var delay) -> {
                 var outcome = new Outcome.Requeued(delay);
@@ -123,7 +123,9 @@ public final class HttpDelivery implements DeliveryHandler {
 
     private Outcome requeueAfterStaleTerm(Admission.Admitted delivery) {
         admission.completeInconclusive(delivery);
-        return new Outcome.Requeued(initialBackoff);
+        var outcome = new Outcome.Requeued(initialBackoff);
+        log(delivery.signal(), outcome, "requeued");
+        return outcome;
     }
 
     /** Turns an exception into an outcome. Otherwise, the slot and the claim would be held forever. */
@@ -137,8 +139,7 @@ public final class HttpDelivery implements DeliveryHandler {
         return new Outcome.Failed(initialBackoff, LogText.detail("internal error: " + cause));
     }
 
-    private Outcome recordOutcome(ClaimedSignal signal, Outcome outcome, long startNanos) {
-        log(signal, outcome);
+    private Outcome recordOutcome(Outcome outcome, long startNanos) {
         meters.countOutcome(outcome);
         if (!(outcome instanceof Outcome.Requeued)) {
             meters.recordDuration(Duration.ofNanos(ticker.nanos() - startNanos));
@@ -153,13 +154,15 @@ public final class HttpDelivery implements DeliveryHandler {
         // admitted. If it has sent nothing, it does not count as an attempt.
         boolean shouldRequeue = result instanceof SendResult.NotConnected && !admission.isValid(delivery);
         var outcome = shouldRequeue ? new Outcome.Requeued() : policy.outcome(result, signal, elapsed);
-        admission.completeDelivery(delivery, outcome, policy.verdict(result));
+        var summary = result.summary();
+        admission.completeDelivery(delivery, outcome, policy.verdict(result), summary);
         failureLog.recordResult(signal, result, outcome);
+        log(signal, outcome, summary);
         return outcome;
     }
 
     /** Logs an attempt at DEBUG level only, because there can be thousands per second under load. */
-    private static void log(ClaimedSignal signal, Outcome outcome) {
+    private static void log(ClaimedSignal signal, Outcome outcome, String summary) {
         if (!LOG.isDebugEnabled()) {
             return;
         }
@@ -177,7 +180,7 @@ public final class HttpDelivery implements DeliveryHandler {
                 .with("term", signal.term().map(Term::toString).orElse("none"))
                 .with("trace", signal.trace().map(TraceContext::traceId).orElse("none"))
                 .with("attempt", signal.handle().attempt())
-                .withQuoted("result", outcome.detail()));
+                .withQuoted("result", summary));
     }
 
     @Override

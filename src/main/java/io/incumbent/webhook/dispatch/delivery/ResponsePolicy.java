@@ -46,7 +46,7 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
     Outcome outcome(SendResult result, ClaimedSignal signal, Duration elapsed) {
         return switch (result) {
             case SendResult.NotPermitted _ -> new Outcome.Requeued();
-            case SendResult.NoResponse(var detail) -> failureOutcome(signal, elapsed, Duration.ZERO, detail);
+            case SendResult.NoResponse(var detail, var _) -> failureOutcome(signal, elapsed, Duration.ZERO, detail);
             case SendResult.NotConnected(var detail) -> failureOutcome(signal, elapsed, Duration.ZERO, detail);
             case Response response -> outcome(response, signal, elapsed);
         };

@@ -53,8 +53,7 @@ public class DeadSignals {
         lastAt = Instant.now();
         var message = LogMessage.of("signal dead-lettered")
                 .with("cause", dead.cause())
-                .with("signal", signal)
-                .withQuoted("error", dead.detail());
+                .with("signal", signal);
         log.log(Level.WARN, dead.cause(), message, null);
     }
 

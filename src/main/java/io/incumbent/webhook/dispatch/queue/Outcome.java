@@ -5,7 +5,10 @@ import java.time.Duration;
 /** The outcome of one delivery attempt. */
 public sealed interface Outcome {
 
-    /** Returns a human-readable line of at most 500 characters that contains no secrets. */
+    /**
+     * Returns a human-readable line of at most 500 characters, which is stored with the attempt. Never log it, because
+     * it can contain text from a target or a pull worker, and that text may repeat the payload.
+     */
     String detail();
 
     /** Returns the name of this outcome in SQL statements. Its lowercase form is used as a metric tag. */

@@ -40,9 +40,11 @@ class DeliveryAdmissionTest {
             admission.completeDelivery(
                     assertAdmitted(admission),
                     new Outcome.Failed(Duration.ofHours(1), "no"),
-                    new Verdict.Failing(true));
+                    new Verdict.Failing(true),
+                    "status");
             now += Duration.ofSeconds(seconds).toNanos();
-            admission.completeDelivery(assertAdmitted(admission), new Outcome.Completed("200"), new Verdict.Healthy());
+            admission.completeDelivery(
+                    assertAdmitted(admission), new Outcome.Completed("200"), new Verdict.Healthy(), "status");
 
             assertThat(log.lines()).hasSize(2).last().asString().startsWith(expected);
             assertThat(log.lines().getLast().contains("incumbent retry")).isEqualTo(seconds >= 60);
@@ -57,7 +59,10 @@ class DeliveryAdmissionTest {
         admission.registerGauges(meters, Tags.empty(), leader::get);
         var open = meters.get("incumbent.delivery.breaker.open").gauge();
         admission.completeDelivery(
-                assertAdmitted(admission), new Outcome.Failed(Duration.ofHours(1), "no"), new Verdict.Failing(true));
+                assertAdmitted(admission),
+                new Outcome.Failed(Duration.ofHours(1), "no"),
+                new Verdict.Failing(true),
+                "status");
         try {
             assertThat(open.value()).isOne();
 
@@ -75,9 +80,11 @@ class DeliveryAdmissionTest {
     void releasesSlotForEveryOutcome() {
         var admission = newAdmission(1);
         for (int i = 0; i < 3; i++) {
-            admission.completeDelivery(assertAdmitted(admission), new Outcome.Requeued(), new Verdict.Inconclusive());
+            admission.completeDelivery(
+                    assertAdmitted(admission), new Outcome.Requeued(), new Verdict.Inconclusive(), "status");
             admission.completeInconclusive(assertAdmitted(admission));
-            admission.completeDelivery(assertAdmitted(admission), new Outcome.Completed("200"), new Verdict.Healthy());
+            admission.completeDelivery(
+                    assertAdmitted(admission), new Outcome.Completed("200"), new Verdict.Healthy(), "status");
         }
         assertThat(admission.inFlight()).isZero();
     }

@@ -20,9 +20,7 @@ class DeadSignalsTest {
             var first = deadLetter("410", 157);
             deadLetter("max-age", 2);
 
-            assertThat(log.lines())
-                    .hasSize(2)
-                    .startsWith("WARN signal dead-lettered cause=410 signal=" + first + " error=\"410 detail\"");
+            assertThat(log.lines()).hasSize(2).startsWith("WARN signal dead-lettered cause=410 signal=" + first);
             assertThat(log.lines().getLast()).startsWith("WARN signal dead-lettered cause=max-age");
         }
     }

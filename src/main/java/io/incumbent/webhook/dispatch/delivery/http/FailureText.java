@@ -5,6 +5,8 @@ import io.incumbent.platform.logging.LogText;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.proxy.ProxyConnectException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.vertx.core.http.HttpClosedException;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
 import java.util.regex.Pattern;
@@ -29,6 +31,18 @@ final class FailureText {
             case GeneralSecurityException _ ->
                 "TLS: " + cause.getClass().getSimpleName() + ": " + withAdvice(reason, failure);
             default -> reason;
+        };
+    }
+
+    /**
+     * Like {@link #of}, but omits the message unless the connection itself has failed. The HTTP parser quotes the
+     * response in its errors, and they have no common type.
+     */
+    static String redacted(Throwable failure) {
+        var cause = Causes.of(failure).toList().getLast();
+        return switch (cause) {
+            case IOException _, GeneralSecurityException _, HttpClosedException _ -> of(failure);
+            default -> "invalid HTTP (" + cause.getClass().getSimpleName() + ")";
         };
     }
 

@@ -79,7 +79,7 @@ public record Route(HttpTarget target, Optional<HttpProxy> proxy) {
         var prefix = "via " + proxy.get() + ": ";
         return switch (result) {
             case NotConnected(var reason) -> new NotConnected(prefix + reason);
-            case NoResponse(var reason) -> new NoResponse(prefix + reason);
+            case NoResponse(var reason, var redacted) -> new NoResponse(prefix + reason, prefix + redacted);
             // Through an HTTPS tunnel, only the target can respond. With plain HTTP, the proxy may have responded.
             case Response response -> target.secure() ? response : attributeForwarded(response, prefix);
             case NotPermitted _ -> result;

@@ -130,7 +130,7 @@ public final class TargetClient {
                 .andThen(_ -> pending.close())
                 .recover(onIoException(closed -> pending.reused()
                         ? sendWhenConnected(request, openNewConnection()).map(TargetClient::afterResend)
-                        : Future.succeededFuture(new NoResponse("no response: " + FailureText.of(closed)))));
+                        : Future.succeededFuture(NoResponse.of("no response", closed))));
     }
 
     /** If the resend was not sent, reports a missing response, because the target may have processed the original. */
@@ -187,7 +187,7 @@ public final class TargetClient {
             return Future.succeededFuture(new NoResponse(problem + " within " + DurationText.of(timeout)));
         }
         return responseStarted
-                ? Future.succeededFuture(new NoResponse(problem + ": " + FailureText.of(cause)))
+                ? Future.succeededFuture(NoResponse.of(problem, cause))
                 : Future.failedFuture(new IOException(cause)); // This failure lets sendOn decide whether to resend.
     }
 }
