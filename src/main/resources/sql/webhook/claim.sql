@@ -108,7 +108,9 @@ stray AS (DELETE FROM deliveries d WHERE d.ctid = ANY (ARRAY(SELECT place FROM s
 claimed AS (
     UPDATE deliveries d
        SET status = 'PROCESSING', attempt = d.attempt + 1, claimed_by = :owner, claimed_term = :term,
-           claimed_at = clock_timestamp(), due_at = clock_timestamp() + :lease_ms * interval '1 ms',
+           claimed_at = clock_timestamp(),
+           due_at = clock_timestamp() + interval '1 ms'
+               * coalesce((:source_leases_ms::bigint[])[array_position(:lease_sources::text[], d.source)], :lease_ms),
            wait_ms = 2147483647,
            past = CASE WHEN d.status = 'PROCESSING' THEN
                CASE WHEN jsonb_array_length(d.past) >= 50 THEN d.past - 0 ELSE d.past END

@@ -37,7 +37,9 @@ RETURNING held.n;
 -- name: extend_unlocked
 -- Skips rows that are locked because their outcome is being recorded. Waiting for such a row while holding locks on
 -- others could cause a deadlock.
-UPDATE deliveries e SET due_at = greatest(e.due_at, clock_timestamp() + :lease_ms * interval '1 ms')
+UPDATE deliveries e
+   SET due_at = greatest(e.due_at, clock_timestamp() + interval '1 ms'
+           * coalesce((:source_leases_ms::bigint[])[array_position(:lease_sources::text[], e.source)], :lease_ms))
   FROM (SELECT d.signal, i.n
           FROM deliveries d,
                (SELECT *, :group_name::text AS group_name, 'PROCESSING' AS status

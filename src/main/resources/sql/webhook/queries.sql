@@ -33,7 +33,7 @@ SELECT s.id, s.source, s.key, d.ordering_key, d.status, s.received_at, s.receive
  WHERE s.id = :id AND s.group_name = :group_name;
 
 -- name: select_time_since_queued
-SELECT (1000 * extract(epoch FROM clock_timestamp() - greatest(s.received_at, d.retried_at)))::bigint
+SELECT s.source, (1000 * extract(epoch FROM clock_timestamp() - greatest(s.received_at, d.retried_at)))::bigint
   FROM signals s
   JOIN deliveries d ON d.signal = s.id
  WHERE s.id = :id AND s.group_name = :group_name;

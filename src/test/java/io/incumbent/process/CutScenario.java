@@ -12,6 +12,8 @@ import static io.incumbent.process.CutSteps.CORDON_VICTIM;
 import static io.incumbent.process.CutSteps.CRASHED_LEADER;
 import static io.incumbent.process.CutSteps.DELIVERED;
 import static io.incumbent.process.CutSteps.EMPTY_SCHEMA;
+import static io.incumbent.process.CutSteps.EXPIRE;
+import static io.incumbent.process.CutSteps.EXPIRED_ALERT;
 import static io.incumbent.process.CutSteps.FAILED_REQUEST;
 import static io.incumbent.process.CutSteps.FAILING_PROGRAM;
 import static io.incumbent.process.CutSteps.FAILOVER;
@@ -115,6 +117,7 @@ enum CutScenario {
             PUSH.then(ORDERING_KEY).then(AS_LEADER),
             WEBHOOK,
             DELIVERED),
+    SIGNAL_EXPIRY("SET status = 'DEAD'", EXPIRED_ALERT, victim(EXPIRE), survivor(EXPIRE)),
     SIGNAL_RETENTION(
             "DELETE FROM signals",
             PUSH.then(SHORT_RETENTION).then(AS_LEADER).then(victim(WEBHOOK)),

@@ -73,6 +73,13 @@ final class CutSteps {
     static final Action JOB = job("");
     static final Action OTHER_GROUPS_JOB = job("-other");
     static final Action PULL = pull("complete", "");
+
+    /** Claims as a pull worker until the only signal has been dead-lettered. */
+    static final Action EXPIRE = (group, host) -> retry(() -> {
+        host.post("/signals/claims", "{}");
+        return assertThat(group.sql("SELECT status FROM deliveries")).isEqualTo("DEAD");
+    });
+
     static final Action REPLAY = post(
             "/queue/replay",
             "{\"receivedAfter\": \"2020-01-01T00:00:00Z\", \"receivedBefore\": \"2999-01-01T00:00:00Z\"}");
@@ -123,6 +130,11 @@ final class CutSteps {
     static final Step AS_LEADER =
             victim(START).then(victim(LEADS)).then(survivor(START)).then(survivor(STANDS_BY));
     static final Step AS_STANDBY_WORKER = ALL_WORKERS.then(AS_STANDBY).then(survivor(WEBHOOK));
+    static final Step EXPIRED_ALERT = ALL_WORKERS
+            .then(ALERTS)
+            .then(AS_STANDBY)
+            .then(survivor(ALERT))
+            .then(sql("UPDATE signals SET received_at = received_at - interval '1 h'"));
     static final Step MISSED_RUN = set("SCHEDULES_REPORT_CRON", "@yearly")
             .then(SURVIVOR_LEADS)
             .then(group -> {

@@ -4,6 +4,7 @@ import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
+import io.incumbent.webhook.dispatch.delivery.TestDelivery;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.Outcome;
@@ -63,6 +64,7 @@ public final class TestDispatcher implements AutoCloseable {
                 SourceSelection.ALL,
                 new DispatchEligibility(worker.leadership(), config.workers(), () -> true),
                 config,
+                TestDelivery.policies(settings),
                 worker::name,
                 System::nanoTime,
                 DatabaseCalls.newExecutor(),
@@ -126,6 +128,11 @@ public final class TestDispatcher implements AutoCloseable {
         }
 
         @Override
+        public Capacity sourceProbeCapacity() {
+            return delegate.sourceProbeCapacity();
+        }
+
+        @Override
         public Duration timeUntilCapacity() {
             return delegate.timeUntilCapacity();
         }
@@ -163,6 +170,11 @@ public final class TestDispatcher implements AutoCloseable {
         public Capacity capacity() {
             int free = Math.max(0, maxInFlight - inFlight.get());
             return new Capacity(free, free, free, false);
+        }
+
+        @Override
+        public Capacity sourceProbeCapacity() {
+            return capacity();
         }
 
         @Override

@@ -135,9 +135,13 @@ class WorkerResource {
             return new Outcome.Failed(failure.retryAfter().get(), failure.detail());
         }
         var claim = failure.claim();
-        var elapsed = signals.timeSinceQueued(claim.signal()).orElse(Duration.ZERO);
-        var delay = retrySchedule.backoff(claim.attempt(), /* retryAfter= */ Duration.ZERO);
-        return retrySchedule.retryOrDeadLetter(elapsed, /* attemptDuration= */ Duration.ZERO, delay, failure.detail());
+        var signal = signals.findQueued(claim.signal()).orElse(null);
+        if (signal == null) {
+            return new Outcome.Failed(Duration.ZERO, failure.detail()); // No claim matches, so nothing is recorded.
+        }
+        var delay = retrySchedule.backoff(signal.source(), claim.attempt(), /* retryAfter= */ Duration.ZERO);
+        return retrySchedule.retryOrDeadLetter(
+                signal.source(), signal.elapsed(), /* attemptDuration= */ Duration.ZERO, delay, failure.detail());
     }
 
     @POST
@@ -160,7 +164,7 @@ class WorkerResource {
         if (claimStillValid) {
             return SignalResource.statusResponse(claim.signal(), status);
         }
-        boolean signalExists = signals.timeSinceQueued(claim.signal()).isPresent();
+        boolean signalExists = signals.findQueued(claim.signal()).isPresent();
         if (!signalExists) {
             return Problem.noSuchSignal().toResponse();
         }

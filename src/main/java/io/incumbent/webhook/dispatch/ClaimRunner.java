@@ -4,6 +4,7 @@ import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.ClaimSchedule.PlannedClaim;
+import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
@@ -11,7 +12,6 @@ import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.QueueMaintenance;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -25,7 +25,7 @@ record ClaimRunner(
         SourceSelection sources,
         SourceRotation rotation,
         Supplier<String> owner,
-        Duration claimDuration,
+        ClaimLeases leases,
         ClaimSchedule schedule,
         ClaimsInProgress inProgress,
         QueueMaintenance maintenance,
@@ -45,10 +45,9 @@ record ClaimRunner(
     private void claim(PlannedClaim plan, OrderedCompletions.Batch completed) {
         try {
             var request = plan.request()
-                    .withSources(sources)
                     .excluding(inProgress.signalsWithExpiringClaims())
                     .after(completed.completions());
-            var result = claimFairly(request);
+            var result = plan.isSourceProbe() ? claimAndDeliver(request) : claimFairly(request.withSources(sources));
             claimOutages.recordSuccess();
             switch (result) {
                 case ClaimResult.Claimed(var signals, var hasMore, var _) -> {
@@ -102,10 +101,9 @@ record ClaimRunner(
     }
 
     private ClaimResult claimAndDeliver(ClaimRequest request) throws SQLException {
-        var result = claims.claim(owner.get(), request, claimDuration);
+        var result = claims.claim(owner.get(), request, leases);
         if (result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)) {
-            var deadline = Deadline.after(claimDuration, requestedAt);
-            signals.forEach(signal -> inProgress.startDelivery(signal, deadline));
+            signals.forEach(signal -> inProgress.startDelivery(signal, Deadline.after(leases.of(signal), requestedAt)));
         }
         return result;
     }

@@ -4,6 +4,7 @@ import io.incumbent.platform.time.Backoff;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler.Capacity;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
+import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,13 @@ final class ClaimSchedule {
      * @param wakeupCount the number of wakeups before the claim started. The claim may miss signals that trigger a
      *     later wakeup.
      */
-    record PlannedClaim(ClaimRequest request, long wakeupCount) {}
+    record PlannedClaim(ClaimRequest request, long wakeupCount) {
+
+        /** Returns whether this claim is limited to the sources of one of the {@link SourceProbes}. */
+        boolean isSourceProbe() {
+            return !request.sources().equals(SourceSelection.ALL);
+        }
+    }
 
     /** Records that signals may be due. */
     synchronized void wake() {
@@ -134,10 +141,22 @@ final class ClaimSchedule {
         lastClaimNanos = now;
 
         var request = capacity.probing() ? probeRequest(max, maxRetries) : regularRequest(capacity, max, maxRetries);
+        return Optional.of(reserve(request));
+    }
+
+    /** Returns the claim for a round of {@link SourceProbes}, or empty if there is no capacity for it. */
+    synchronized Optional<PlannedClaim> planSourceProbe(SourceSelection sources, Capacity freeCapacity) {
+        var capacity = freeCapacity.limitedTo(batchSize);
+        var request =
+                new ClaimRequest(capacity.total(), capacity.retries(), capacity.retryShare(), /* newestFirst= */ false);
+        return request.max() == 0 ? Optional.empty() : Optional.of(reserve(request.withSources(sources)));
+    }
+
+    private PlannedClaim reserve(ClaimRequest request) {
         activeClaims++;
         reservedSlots += request.max();
         reservedRetries += request.maxRetries();
-        return Optional.of(new PlannedClaim(request, wakeups));
+        return new PlannedClaim(request, wakeups);
     }
 
     private Deadline lingerDeadline(int size) {
@@ -184,12 +203,15 @@ final class ClaimSchedule {
     /** Records a successful claim. If it reached its limit of retries, more are claimed once there is capacity. */
     synchronized void recordSuccess(PlannedClaim plan, int claimed, int claimedRetries) {
         consecutiveFailures = 0;
+        releaseReservation(plan);
+        if (plan.isSourceProbe()) {
+            return; // It does not show whether the other sources have due signals.
+        }
         lastClaimFull = claimed == plan.request().max();
         if (!lastClaimFull) {
             handledWakeups = Math.max(handledWakeups, plan.wakeupCount());
             moreRetriesDue = claimedRetries == plan.request().maxRetries();
         }
-        releaseReservation(plan);
     }
 
     /**

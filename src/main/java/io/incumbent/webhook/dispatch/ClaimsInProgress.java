@@ -9,6 +9,7 @@ import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
+import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Outcome;
@@ -45,8 +46,8 @@ final class ClaimsInProgress {
     private final DispatchEligibility eligibility;
     private final Ticker ticker;
     private final Executor threads;
-    private final Duration claimDuration;
-    private final Duration minRemainingTime;
+    private final ClaimLeases leases;
+    private final Duration shortestLease;
     private final ClaimSchedule schedule;
     private final OutcomeReporter reporter;
     private final OrderedCompletions orderedCompletions;
@@ -66,7 +67,7 @@ final class ClaimsInProgress {
             ClaimStore claims,
             DeliveryHandler handler,
             DispatchEligibility eligibility,
-            Duration claimDuration,
+            ClaimLeases leases,
             ClaimSchedule schedule,
             OutageLogs outageLogs,
             Ticker ticker,
@@ -78,8 +79,8 @@ final class ClaimsInProgress {
         this.eligibility = eligibility;
         this.ticker = ticker;
         this.threads = threads;
-        this.claimDuration = claimDuration;
-        this.minRemainingTime = claimDuration.multipliedBy(2).dividedBy(3);
+        this.leases = leases;
+        this.shortestLease = leases.shortest();
         this.schedule = schedule;
         this.reporter = new OutcomeReporter(
                 claims,
@@ -112,7 +113,8 @@ final class ClaimsInProgress {
     }
 
     private boolean isExpiring(DeliveryTask task, long now) {
-        return task.deadline().remaining(now).compareTo(minRemainingTime) < 0;
+        return task.deadline().remaining(now).toMillis()
+                < leases.of(task.signal()).toMillis() * 2 / 3;
     }
 
     /** Passes a claimed signal to the handler, or requeues it if the dispatcher is paused. Does not block. */
@@ -230,7 +232,7 @@ final class ClaimsInProgress {
      */
     Duration extendExpiring(long now) {
         if (nextExtensionCheck.hasPassed(now)) {
-            nextExtensionCheck = Deadline.after(claimDuration.dividedBy(EXTENSION_CHECKS_PER_CLAIM), now);
+            nextExtensionCheck = Deadline.after(shortestLease.dividedBy(EXTENSION_CHECKS_PER_CLAIM), now);
             var expiring = tasks.values().stream()
                     .filter(task -> !task.isClaimLost() && isExpiring(task, now))
                     .toList();
@@ -238,7 +240,7 @@ final class ClaimsInProgress {
                 threads.execute(() -> extend(expiring));
             }
         }
-        return tasks.isEmpty() ? claimDuration : nextExtensionCheck.remaining(now);
+        return tasks.isEmpty() ? shortestLease : nextExtensionCheck.remaining(now);
     }
 
     private void extend(List<DeliveryTask> expiring) {
@@ -259,11 +261,11 @@ final class ClaimsInProgress {
      * claim expired before the database does.
      */
     private void extendBatch(List<DeliveryTask> batch) throws SQLException {
-        var expiry = Deadline.after(claimDuration, ticker.nanos());
-        var extension = claims.extend(batch.stream().map(DeliveryTask::handle).toList(), claimDuration);
+        long requestedAt = ticker.nanos();
+        var extension = claims.extend(batch.stream().map(DeliveryTask::handle).toList(), leases);
         for (var task : batch) {
             if (extension.extended().contains(task.handle())) {
-                task.extend(expiry);
+                task.extend(Deadline.after(leases.of(task.signal()), requestedAt));
             } else if (extension.lost().contains(task.handle())) {
                 task.markClaimLost();
             }

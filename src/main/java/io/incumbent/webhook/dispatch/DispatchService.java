@@ -12,10 +12,10 @@ import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.delivery.DeliveryConfig;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
+import io.incumbent.webhook.dispatch.delivery.DeliveryPolicies;
 import io.incumbent.webhook.dispatch.delivery.DeliverySettings;
 import io.incumbent.webhook.dispatch.delivery.DeliveryTimeouts;
 import io.incumbent.webhook.dispatch.delivery.HttpDelivery;
-import io.incumbent.webhook.dispatch.delivery.RetrySchedule;
 import io.incumbent.webhook.dispatch.delivery.Target;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
@@ -59,6 +59,7 @@ public class DispatchService {
     private final DispatchEligibility eligibility;
     private final OutageLogs outageLogs;
     private final DispatchConfig config;
+    private final DeliveryPolicies policies;
     private final InstanceIdentity identity;
     private final Ticker ticker;
     private final Loops loops;
@@ -88,7 +89,7 @@ public class DispatchService {
             DeliveryConfig delivery,
             SourcesConfig sources,
             SchedulesConfig schedules,
-            RetrySchedule retrySchedule,
+            DeliveryPolicies policies,
             InstanceIdentity identity,
             DeliveryEventLoop eventLoop,
             Ticker ticker,
@@ -111,7 +112,7 @@ public class DispatchService {
                                 identity.group(),
                                 entry.getValue(),
                                 delivery,
-                                retrySchedule,
+                                policies,
                                 leadership::confirm,
                                 eligibility::isResponsible,
                                 eventLoop.vertx(),
@@ -122,6 +123,7 @@ public class DispatchService {
         this.outageLogs = new OutageLogs(
                 error -> errorMessage.explain(error).withoutRetry().toLogMessage());
         this.config = config;
+        this.policies = policies;
         this.identity = identity;
         this.ticker = ticker;
         this.loops = loops;
@@ -175,8 +177,7 @@ public class DispatchService {
     private static void validate(DispatchConfig config) {
         ConfigRules.requireBetween(PREFIX + "max-in-flight", config.maxInFlight(), 1, MAX_COUNT_SETTING, 32);
         ConfigRules.requireBetween(PREFIX + "batch", config.batch(), 1, MAX_COUNT_SETTING, 100);
-        ConfigRules.requireAtLeast(
-                PREFIX + "claim-lease", config.claimLease(), Duration.ofSeconds(1), Duration.ofSeconds(15));
+        DeliverySettings.checkClaimLease(PREFIX + "claim-lease", config.claimLease());
         ConfigRules.requireAtLeast(
                 PREFIX + "poll-interval", config.pollInterval(), Duration.ofMillis(10), Duration.ofSeconds(5));
         ConfigRules.requireAtLeast(
@@ -217,6 +218,7 @@ public class DispatchService {
                 route.sources(),
                 eligibility,
                 config,
+                policies,
                 identity::instance,
                 ticker,
                 threads,

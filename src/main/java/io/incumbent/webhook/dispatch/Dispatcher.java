@@ -8,6 +8,7 @@ import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler.Capacity;
+import io.incumbent.webhook.dispatch.delivery.DeliveryPolicies;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.QueueMaintenance;
@@ -47,8 +48,9 @@ final class Dispatcher {
     private final DispatchEligibility eligibility;
     private final DispatchConfig config;
     private final Ticker ticker;
-    private final Duration claimDuration;
+    private final Duration shortestLease;
     private final ClaimSchedule schedule;
+    private final SourceProbes sourceProbes;
     private final ClaimsInProgress inProgress;
     private final ClaimRunner claimRunner;
     private final Loop loop;
@@ -70,6 +72,7 @@ final class Dispatcher {
             SourceSelection sources,
             DispatchEligibility eligibility,
             DispatchConfig config,
+            DeliveryPolicies policies,
             Supplier<String> owner,
             Ticker ticker,
             Executor threads,
@@ -79,7 +82,9 @@ final class Dispatcher {
         this.eligibility = eligibility;
         this.config = config;
         this.ticker = ticker;
-        this.claimDuration = config.claimLease();
+        var leases = policies.claimLeases(sources);
+        this.shortestLease = leases.shortest();
+        this.sourceProbes = new SourceProbes(policies.probeIntervals(sources), ticker.nanos());
         this.loop = loops.create("dispatcher", Work.NO_IO);
         int fullClaimSize = Math.min(config.maxInFlight(), config.batch());
         this.schedule = new ClaimSchedule(
@@ -90,22 +95,13 @@ final class Dispatcher {
                 DatabaseCalls.BACKOFF,
                 ticker.nanos());
         this.inProgress = new ClaimsInProgress(
-                claims,
-                handler,
-                eligibility,
-                claimDuration,
-                schedule,
-                outageLogs,
-                ticker,
-                threads,
-                loops,
-                this::onEvent);
+                claims, handler, eligibility, leases, schedule, outageLogs, ticker, threads, loops, this::onEvent);
         this.claimRunner = new ClaimRunner(
                 claims,
                 sources,
                 new SourceRotation(sources, ticker.nanos()),
                 owner,
-                claimDuration,
+                leases,
                 schedule,
                 inProgress,
                 maintenance,
@@ -226,7 +222,20 @@ final class Dispatcher {
             // may record them, which saves a commit.
             inProgress.orderedCompletions().reportWithoutClaim();
         }
-        return Durations.min(timeUntilClaim(freeCapacity(), now), untilExtension);
+        var capacity = freeCapacity();
+        var delay = Durations.min(timeUntilClaim(capacity, now), untilExtension);
+        if (!capacity.probing()) {
+            return delay;
+        }
+        startSourceProbes(now);
+        return Durations.min(delay, sourceProbes.timeUntilDue(now).orElse(delay));
+    }
+
+    private void startSourceProbes(long now) {
+        for (var sources : sourceProbes.takeDue(now)) {
+            schedule.planSourceProbe(sources, limitInProgress(handler.sourceProbeCapacity()))
+                    .ifPresent(claimRunner::start);
+        }
     }
 
     private boolean mayClaim() {
@@ -234,14 +243,18 @@ final class Dispatcher {
     }
 
     private Capacity freeCapacity() {
+        return limitInProgress(handler.capacity());
+    }
+
+    private Capacity limitInProgress(Capacity capacity) {
         int maxInProgress = config.maxInFlight() + MAX_UNRECORDED_BATCHES * config.batch();
-        return handler.capacity().limitedTo(maxInProgress - inProgress.size());
+        return capacity.limitedTo(maxInProgress - inProgress.size());
     }
 
     /** Returns how long to wait before trying to claim again, unless an event starts an iteration sooner. */
     private Duration timeUntilClaim(Capacity capacity, long now) {
         var untilCapacity = handler.timeUntilCapacity(); // Zero unless a rate limit or a pause restricts deliveries.
-        var maxWait = untilCapacity.isPositive() ? untilCapacity : claimDuration;
+        var maxWait = untilCapacity.isPositive() ? untilCapacity : shortestLease;
         if (capacity.total() <= 0 || schedule.activeClaims() != 0) {
             return maxWait; // Freed capacity and the end of a claim call are both reported as events.
         }

@@ -50,9 +50,9 @@ public class PostgresSignalQueries implements SignalQueries {
     }
 
     @Override
-    public Optional<Duration> timeSinceQueued(UUID id) {
+    public Optional<Queued> findQueued(UUID id) {
         var query = forGroup(SELECT_TIME_SINCE_QUEUED).with("id", id);
-        return runner.query(query, row -> Duration.ofMillis(row.getLong(1))).stream()
+        return runner.query(query, row -> new Queued(row.getString(1), Duration.ofMillis(row.getLong(2)))).stream()
                 .findFirst();
     }
 

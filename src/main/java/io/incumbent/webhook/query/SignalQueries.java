@@ -22,8 +22,11 @@ public interface SignalQueries {
     /** Returns a signal with its body and most recent attempts, or empty if it does not exist. */
     Optional<Details> findById(UUID id);
 
-    /** Returns the time since a signal was stored or last retried manually, or empty if it does not exist. */
-    Optional<Duration> timeSinceQueued(UUID id);
+    /** Returns what determines the next retry of a signal, or empty if the signal does not exist. */
+    Optional<Queued> findQueued(UUID id);
+
+    /** @param elapsed the time since the signal was stored or last retried manually */
+    record Queued(String source, Duration elapsed) {}
 
     /** Returns the size of a signal's body without reading it, or 0 if the signal does not exist. */
     int bodySize(UUID id);

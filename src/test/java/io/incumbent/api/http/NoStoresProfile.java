@@ -85,6 +85,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.platform.database.**",
                         "io.incumbent.webhook.dispatch.DispatchService",
                         "io.incumbent.webhook.dispatch.queue.ClaimTransactions",
+                        "io.incumbent.webhook.dispatch.queue.ExpiredSignals",
                         "io.incumbent.webhook.dispatch.queue.LowWaterMarks",
                         "io.incumbent.webhook.dispatch.queue.MemoryLimitedClaims",
                         "io.incumbent.webhook.dispatch.queue.PostgresClaimStore",

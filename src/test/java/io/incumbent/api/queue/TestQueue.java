@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.election.Term;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
+import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
@@ -111,7 +112,7 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
 
     @Override
     public ClaimResult claim(String owner, int max, SourceSelection sources, Duration lease) throws SQLException {
-        return claim(owner, ClaimRequest.of(max).withSources(sources), lease);
+        return claim(owner, ClaimRequest.of(max).withSources(sources), ClaimLeases.uniform(lease));
     }
 
     @Override
@@ -120,8 +121,9 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
     }
 
     @Override
-    public ClaimResult claim(String owner, ClaimRequest request, Duration lease) throws SQLException {
-        recordCall("claim %d for %d s on %s".formatted(request.max(), lease.toSeconds(), describeCurrentThread()));
+    public ClaimResult claim(String owner, ClaimRequest request, ClaimLeases leases) throws SQLException {
+        recordCall("claim %d for %d s on %s"
+                .formatted(request.max(), leases.standard().toSeconds(), describeCurrentThread()));
         var handle = new ClaimHandle(SIGNAL_ID, owner, 3);
         var signal = new ClaimedSignal(
                 handle,
@@ -164,7 +166,7 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
     }
 
     @Override
-    public Extension extend(Collection<ClaimHandle> claims, Duration lease) {
+    public Extension extend(Collection<ClaimHandle> claims, ClaimLeases leases) {
         throw new UnsupportedOperationException("only the dispatcher extends claims in bulk");
     }
 
@@ -192,8 +194,8 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
     }
 
     @Override
-    public Optional<Duration> timeSinceQueued(UUID id) {
-        return id.equals(SIGNAL_ID) ? Optional.of(signalAge) : Optional.empty();
+    public Optional<Queued> findQueued(UUID id) {
+        return id.equals(SIGNAL_ID) ? Optional.of(new Queued("shop", signalAge)) : Optional.empty();
     }
 
     @Override

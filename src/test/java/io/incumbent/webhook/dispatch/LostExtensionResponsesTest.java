@@ -11,6 +11,7 @@ import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.TestTicker;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
+import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult.Claimed;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Outcome;
@@ -69,7 +70,7 @@ class LostExtensionResponsesTest {
                 worker.claims(),
                 delivery,
                 new DispatchEligibility(worker.leadership(), ALL, () -> true),
-                LEASE,
+                ClaimLeases.uniform(LEASE),
                 new ClaimSchedule(STEP, 1, 0, 1, DatabaseCalls.BACKOFF, ticker.nanos()),
                 new OutageLogs(error -> LogMessage.of(error.toString())),
                 ticker,
@@ -161,6 +162,11 @@ class LostExtensionResponsesTest {
         @Override
         public Capacity capacity() {
             return new Capacity(1, 1, 1, false);
+        }
+
+        @Override
+        public Capacity sourceProbeCapacity() {
+            return capacity();
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
+import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
@@ -161,7 +162,7 @@ class OrderingTest {
     }
 
     private static List<ClaimedSignal> claim() throws SQLException {
-        return worker.claims().claim("a", ClaimRequest.of(10), Duration.ofSeconds(15))
+        return worker.claims().claim("a", ClaimRequest.of(10), ClaimLeases.uniform(Duration.ofSeconds(15)))
                         instanceof ClaimResult.Claimed(var claimed, var _, var _)
                 ? claimed
                 : List.of();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
@@ -120,7 +121,7 @@ class CloseSignalsTest {
     }
 
     private List<ClaimedSignal> claim() throws SQLException {
-        var result = worker.claims().claim("a", ClaimRequest.of(10), Duration.ofMinutes(10));
+        var result = worker.claims().claim("a", ClaimRequest.of(10), ClaimLeases.uniform(Duration.ofMinutes(10)));
         return result instanceof ClaimResult.Claimed(var signals, var _, var _) ? signals : List.of();
     }
 

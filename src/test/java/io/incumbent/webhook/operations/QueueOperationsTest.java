@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
@@ -374,7 +375,8 @@ class QueueOperationsTest {
     }
 
     private List<ClaimedSignal> claim(SourceSelection sources) throws SQLException {
-        var result = worker.claims().claim("a", ClaimRequest.of(10).withSources(sources), Duration.ofHours(1));
+        var result = worker.claims()
+                .claim("a", ClaimRequest.of(10).withSources(sources), ClaimLeases.uniform(Duration.ofHours(1)));
         return ((ClaimResult.Claimed) result).signals();
     }
 

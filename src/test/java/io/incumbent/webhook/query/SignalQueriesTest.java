@@ -150,8 +150,10 @@ class SignalQueriesTest {
         var id = insertSignal("shop", "QUEUED", 0);
 
         assertThat(signalQueries.findById(id).orElseThrow().attempts()).isEmpty();
-        assertThat(signalQueries.timeSinceQueued(id))
-                .hasValueSatisfying(time -> assertThat(time).isLessThan(Duration.ofHours(1)));
+        assertThat(signalQueries.findQueued(id)).hasValueSatisfying(queued -> {
+            assertThat(queued.source()).isEqualTo("shop");
+            assertThat(queued.elapsed()).isLessThan(Duration.ofHours(1));
+        });
     }
 
     @Test
@@ -161,7 +163,7 @@ class SignalQueriesTest {
                 url, "UPDATE signals SET group_name = 'invoices'", "UPDATE deliveries SET group_name = 'invoices'");
 
         assertThat(signalQueries.findById(id)).isEmpty();
-        assertThat(signalQueries.timeSinceQueued(id)).isEmpty();
+        assertThat(signalQueries.findQueued(id)).isEmpty();
         assertThat(signalQueries.findNewest(NO_FILTER, 10)).isEmpty();
         assertThat(manualRetry.retry(id, "test")).isInstanceOf(RetryResult.NotFound.class);
         assertThat(manualRetry.retry(Selections.all(Retryable.DEAD), 10, "test"))

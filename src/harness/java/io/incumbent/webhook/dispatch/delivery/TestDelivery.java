@@ -8,6 +8,8 @@ import io.incumbent.election.Term;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
+import io.incumbent.webhook.dispatch.queue.DispatchConfig;
+import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.SignalBody;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -46,20 +48,37 @@ public final class TestDelivery {
      */
     public static HttpDelivery newHttpDelivery(
             URI url, int maxInFlight, Map<String, String> settings, MeterRegistry meters) {
-        var config = TestConfig.of(
-                DeliveryConfig.class,
-                TestConfig.merged(LONG_TIMEOUTS, settings).entrySet().stream()
-                        .collect(toMap(entry -> "incumbent.delivery." + entry.getKey(), Map.Entry::getValue)));
+        return newHttpDeliveryOfConfig(url, maxInFlight, withPrefix(settings), meters);
+    }
+
+    /** Like {@link #newHttpDelivery}, but with complete keys, so that the settings can include those of sources. */
+    public static HttpDelivery newHttpDeliveryOfConfig(
+            URI url, int maxInFlight, Map<String, String> settings, MeterRegistry meters) {
+        var config = TestConfig.of(DeliveryConfig.class, TestConfig.merged(withPrefix(LONG_TIMEOUTS), settings));
         return new HttpDelivery(
                 "orders",
                 Target.of(url, maxInFlight, config, new DeliveryTimeouts(Map.of(), Map.of()), Tags.empty()),
                 config,
-                new RetrySchedule(config),
+                policies(settings),
                 _ -> CompletableFuture.completedStage(true),
                 () -> true,
                 vertx(),
                 System::nanoTime,
                 meters);
+    }
+
+    static Map<String, String> withPrefix(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .collect(toMap(entry -> "incumbent.delivery." + entry.getKey(), Map.Entry::getValue));
+    }
+
+    /** Returns the policies of a user who has set exactly these keys. */
+    public static DeliveryPolicies policies(Map<String, String> settings) {
+        return new DeliveryPolicies(
+                TestConfig.of(DeliveryConfig.class, settings),
+                TestConfig.of(DispatchConfig.class, settings),
+                TestConfig.of(SourcesConfig.class, settings),
+                settings::containsKey);
     }
 
     /** Returns a signal claimed by the leader of term 42. */

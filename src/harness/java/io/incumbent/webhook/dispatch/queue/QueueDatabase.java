@@ -17,7 +17,7 @@ import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.TestConnections;
-import io.incumbent.webhook.dispatch.queue.ClaimStore.Expiry;
+import io.incumbent.webhook.dispatch.delivery.TestDelivery;
 import io.incumbent.webhook.signal.LocalWakeup;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.SQLException;
@@ -51,7 +51,7 @@ public final class QueueDatabase implements AutoCloseable {
     private final List<AgroalDataSource> pools = new ArrayList<>();
     private int claimMemoryBytes = 64 * 1024 * 1024;
     private Ticker ticker = System::nanoTime;
-    private Expiry expiry = _ -> Optional.empty();
+    private Expiry expiry = TestDelivery.policies(Map.of());
 
     /** Creates a database on the shared test server. */
     public QueueDatabase() {
@@ -110,7 +110,7 @@ public final class QueueDatabase implements AutoCloseable {
         return this;
     }
 
-    /** Sets the clock for snapshot tracking and low-water marks. Applies to workers created after this call. */
+    /** Sets the clock for snapshots, low-water marks and sweeps. Applies to workers created after this call. */
     public QueueDatabase withClock(Ticker clock) {
         ticker = clock;
         return this;
@@ -155,8 +155,9 @@ public final class QueueDatabase implements AutoCloseable {
         var claimMeters = new ClaimMeters(meters, new DeadSignals(meters, System::nanoTime), System::nanoTime);
         var transactions =
                 new ClaimTransactions(leadership, connections, fenced.identity(), config, marks, claimMeters);
+        var expired = new ExpiredSignals(transactions, expiry, ticker);
         var limited =
-                new MemoryLimitedClaims(transactions, new ClaimMemory(claimMemoryBytes), expiry, System::nanoTime);
+                new MemoryLimitedClaims(transactions, new ClaimMemory(claimMemoryBytes), expired, System::nanoTime);
         var claims = new PostgresClaimStore(transactions, limited, maintenance, System::nanoTime);
         return new Worker(fenced, leadership, workers, claims, maintenance, marks, meters);
     }

@@ -53,6 +53,11 @@ final class CircuitBreaker {
         return generation;
     }
 
+    /** Returns the number of probes in one round. */
+    int probesPerRound() {
+        return failureThreshold;
+    }
+
     boolean isClosed() {
         return state instanceof State.Closed;
     }

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongToDoubleFunction;
 
@@ -52,6 +53,7 @@ final class DeliveryAdmission {
     private final int maxRetriesInFlight;
     private final TargetLimits limits;
     private final TenantHolds tenantHolds;
+    private final Set<String> probingSources;
     private final String targetName;
     private final Ticker ticker;
     private int inFlight;
@@ -60,14 +62,23 @@ final class DeliveryAdmission {
 
     /**
      * @param maxInFlight the number of delivery slots, at least 1. If there is only one, retries may use it too.
+     * @param probingSources the sources whose signals are admitted even if a circuit breaker is open. The caller limits
+     *     how often they are claimed.
      * @param targetName the name of the target in log messages
      */
-    DeliveryAdmission(int maxInFlight, TargetLimits limits, TenantHolds tenantHolds, String targetName, Ticker ticker) {
+    DeliveryAdmission(
+            int maxInFlight,
+            TargetLimits limits,
+            TenantHolds tenantHolds,
+            Set<String> probingSources,
+            String targetName,
+            Ticker ticker) {
         this.maxInFlight = maxInFlight;
         int slotsForFreshSignals = Math.max(1, maxInFlight / 4);
         this.maxRetriesInFlight = Math.max(1, maxInFlight - slotsForFreshSignals);
         this.limits = limits;
         this.tenantHolds = tenantHolds;
+        this.probingSources = probingSources;
         this.targetName = targetName;
         this.ticker = ticker;
     }
@@ -79,12 +90,19 @@ final class DeliveryAdmission {
             return new Admission.Rejected(remainingHold);
         }
         boolean hasSlot = inFlight < maxInFlight && (signal.isFresh() || retriesInFlight < maxRetriesInFlight);
-        var permit = hasSlot ? limits.admit(signal.isFresh(), now) : Optional.<Permit>empty();
+        var permit = hasSlot ? acquirePermit(signal, now) : Optional.<Permit>empty();
         if (permit.isEmpty()) {
             return new Admission.Rejected(Duration.ZERO);
         }
         adjustInFlight(signal, 1);
         return new Admission.Admitted(signal, permit.get());
+    }
+
+    private Optional<Permit> acquirePermit(ClaimedSignal signal, long now) {
+        var permit = limits.admit(signal.isFresh(), now);
+        return permit.isEmpty() && probingSources.contains(signal.source())
+                ? limits.admitSourceProbe(signal.isFresh(), now)
+                : permit;
     }
 
     private void adjustInFlight(ClaimedSignal signal, int delta) {
@@ -187,6 +205,15 @@ final class DeliveryAdmission {
         int halfOfSlots = Math.max(1, maxInFlight / 2);
         int retryShare = limits.isProbing() ? 0 : Math.clamp(halfOfSlots - retriesInFlight, 0, retries);
         return new Capacity(total, retries, retryShare, limits.isProbing());
+    }
+
+    /** See {@link DeliveryHandler#sourceProbeCapacity()}. */
+    synchronized Capacity sourceProbeCapacity() {
+        long now = ticker.nanos();
+        int total = Math.min(maxInFlight - inFlight, limits.sourceProbePermits(/* fresh= */ true, now));
+        int retrySlots = Math.min(total, maxRetriesInFlight - retriesInFlight);
+        int retries = Math.min(retrySlots, limits.sourceProbePermits(/* fresh= */ false, now));
+        return new Capacity(total, retries, /* retryShare= */ Math.min(retries, total / 2), /* probing= */ true);
     }
 
     /** See {@link DeliveryHandler#timeUntilCapacity()}. */

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.dispatch.delivery;
 
+import io.incumbent.webhook.signal.Expire;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
@@ -109,11 +110,6 @@ public interface DeliveryConfig {
     /** The maximum time that the circuit breaker stays open before it probes the delivery target. */
     @WithDefault("30s")
     Duration breakerMaxDelay();
-
-    enum Expire {
-        FAILED,
-        ALWAYS
-    }
 
     enum ClientError {
         DEAD,

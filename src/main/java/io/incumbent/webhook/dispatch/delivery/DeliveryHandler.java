@@ -21,6 +21,12 @@ public interface DeliveryHandler {
     Capacity capacity();
 
     /**
+     * Returns how many signals of the sources that have their own probe interval may start now. Unlike
+     * {@link #capacity()}, this ignores the circuit breaker.
+     */
+    Capacity sourceProbeCapacity();
+
+    /**
      * Returns the time until a rate limit, circuit breaker, or Retry-After pause allows more deliveries. Returns zero
      * if none of them is limiting {@link #capacity()}, in which case only a completed delivery can free capacity.
      */

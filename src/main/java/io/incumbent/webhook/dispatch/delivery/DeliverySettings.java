@@ -41,13 +41,13 @@ public final class DeliverySettings {
 
     /** @throws ConfigurationException if a setting is invalid, naming the rule and the value, but no secrets */
     public static void validate(DeliveryConfig config) {
-        checkRange("connect-timeout", config.connectTimeout(), MAX_DURATION);
-        checkRange("timeout", config.timeout(), MAX_DURATION);
-        checkRange("initial-backoff", config.initialBackoff(), MAX_DURATION);
-        checkRange("max-backoff", config.maxBackoff(), MAX_DURATION);
-        checkRange("breaker-initial-delay", config.breakerInitialDelay(), MAX_DURATION);
-        checkRange("breaker-max-delay", config.breakerMaxDelay(), MAX_DURATION);
-        checkRange("max-age", config.maxAge(), MAX_SIGNAL_AGE);
+        checkDelay(PREFIX + "connect-timeout", config.connectTimeout());
+        checkDelay(PREFIX + "timeout", config.timeout());
+        checkDelay(PREFIX + "initial-backoff", config.initialBackoff());
+        checkDelay(PREFIX + "max-backoff", config.maxBackoff());
+        checkDelay(PREFIX + "breaker-initial-delay", config.breakerInitialDelay());
+        checkDelay(PREFIX + "breaker-max-delay", config.breakerMaxDelay());
+        checkMaxAge(PREFIX + "max-age", config.maxAge());
         ConfigRules.requireNotAbove(
                 PREFIX + "initial-backoff", config.initialBackoff(), PREFIX + "max-backoff", config.maxBackoff());
         ConfigRules.requireNotAbove(
@@ -123,7 +123,19 @@ public final class DeliverySettings {
         return config.secrets().map(secrets -> StandardWebhooks.of(PREFIX + "secrets", secrets));
     }
 
+    static void checkDelay(String key, Duration value) {
+        checkRange(key, value, MAX_DURATION);
+    }
+
+    static void checkMaxAge(String key, Duration value) {
+        checkRange(key, value, MAX_SIGNAL_AGE);
+    }
+
+    public static void checkClaimLease(String key, Duration value) {
+        ConfigRules.requireAtLeast(key, value, Duration.ofSeconds(1), /* example= */ Duration.ofSeconds(15));
+    }
+
     private static void checkRange(String key, Duration value, Duration max) {
-        ConfigRules.requireBetween(PREFIX + key, value, Duration.ofMillis(1), max, Duration.ofSeconds(10));
+        ConfigRules.requireBetween(key, value, Duration.ofMillis(1), max, Duration.ofSeconds(10));
     }
 }

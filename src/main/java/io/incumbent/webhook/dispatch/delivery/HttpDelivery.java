@@ -11,6 +11,7 @@ import io.incumbent.webhook.dispatch.delivery.http.SendResult;
 import io.incumbent.webhook.dispatch.delivery.http.TargetClient;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Outcome;
+import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import io.incumbent.webhook.signal.TraceContext;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -40,7 +41,7 @@ public final class HttpDelivery implements DeliveryHandler {
     private final DeliveryMeters meters;
     private final TermRejections termRejections;
     private final FailureLog failureLog;
-    private final Duration initialBackoff;
+    private final DeliveryPolicies policies;
     private final Duration defaultTimeout;
     private final DeliveryTimeouts timeouts;
     private final List<Runnable> capacityListeners = new CopyOnWriteArrayList<>();
@@ -55,7 +56,7 @@ public final class HttpDelivery implements DeliveryHandler {
             String group,
             Target target,
             DeliveryConfig config,
-            RetrySchedule schedule,
+            DeliveryPolicies policies,
             Function<Term, CompletionStage<Boolean>> termCheck,
             BooleanSupplier responsible,
             Vertx vertx,
@@ -66,11 +67,12 @@ public final class HttpDelivery implements DeliveryHandler {
         var clock = InstantSource.system();
         this.client = new TargetClient(route, DeliverySettings.tls(config), config.connectTimeout(), vertx, ticker);
         this.headers = new DeliveryHeaders(group, target.signer(), target.authorization(), clock);
-        this.policy = new ResponsePolicy(schedule, config, clock);
+        this.policy = new ResponsePolicy(new RetrySchedule(policies, config), config, clock);
         this.admission = new DeliveryAdmission(
                 target.maxInFlight(),
                 DeliverySettings.createLimits(config, target.rate(), new SecureRandom(), ticker.nanos()),
                 new TenantHolds(DeliverySettings.tenantPointer(config)),
+                policies.probeIntervals(SourceSelection.ALL).keySet(),
                 httpTarget.name(),
                 ticker);
         this.ticker = ticker;
@@ -82,7 +84,7 @@ public final class HttpDelivery implements DeliveryHandler {
                 httpTarget.name(),
                 new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos));
         this.failureLog = new FailureLog(httpTarget.name(), ticker);
-        this.initialBackoff = config.initialBackoff();
+        this.policies = policies;
         this.defaultTimeout = config.timeout();
         this.timeouts = target.timeouts();
     }
@@ -123,7 +125,7 @@ public final class HttpDelivery implements DeliveryHandler {
 
     private Outcome requeueAfterStaleTerm(Admission.Admitted delivery) {
         admission.completeInconclusive(delivery);
-        var outcome = new Outcome.Requeued(initialBackoff);
+        var outcome = new Outcome.Requeued(initialBackoff(delivery));
         log(delivery.signal(), outcome, "requeued");
         return outcome;
     }
@@ -136,7 +138,11 @@ public final class HttpDelivery implements DeliveryHandler {
                         .with("signal", delivery.signal().handle().signal()),
                 cause);
         admission.completeInconclusive(delivery);
-        return new Outcome.Failed(initialBackoff, LogText.detail("internal error: " + cause));
+        return new Outcome.Failed(initialBackoff(delivery), LogText.detail("internal error: " + cause));
+    }
+
+    private Duration initialBackoff(Admission.Admitted delivery) {
+        return policies.of(delivery.signal().source()).initialBackoff();
     }
 
     private Outcome recordOutcome(Outcome outcome, long startNanos) {
@@ -186,6 +192,11 @@ public final class HttpDelivery implements DeliveryHandler {
     @Override
     public Capacity capacity() {
         return admission.capacity();
+    }
+
+    @Override
+    public Capacity sourceProbeCapacity() {
+        return admission.sourceProbeCapacity();
     }
 
     @Override

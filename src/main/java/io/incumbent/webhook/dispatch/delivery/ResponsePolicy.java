@@ -146,7 +146,7 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
     }
 
     private Outcome failureOutcome(ClaimedSignal signal, Duration elapsed, Duration minDelay, String detail) {
-        return schedule.retryOrDeadLetter(
-                signal.retryAge(), elapsed, schedule.backoff(signal.handle().attempt(), minDelay), detail);
+        var delay = schedule.backoff(signal.source(), signal.handle().attempt(), minDelay);
+        return schedule.retryOrDeadLetter(signal.source(), signal.retryAge(), elapsed, delay, detail);
     }
 }

@@ -18,6 +18,9 @@ import java.util.function.Supplier;
  *
  * <p>Each delivery holds a permit. A circuit breaker ignores the result if it has changed state since the permit was
  * issued, because the result no longer reflects the target's condition.
+ *
+ * <p>A <i>source probe</i> is a delivery that bypasses the circuit breakers, but no other limit. Its success closes
+ * them, and its failure changes nothing.
  */
 final class TargetLimits {
 
@@ -30,7 +33,15 @@ final class TargetLimits {
      * @param fresh whether the delivery is a first attempt
      * @param generation the generation of the circuit breaker when the permit was issued
      */
-    record Permit(boolean fresh, long generation) {}
+    record Permit(boolean fresh, long generation) {
+
+        /** The generation of a source probe, which no circuit breaker ever has. */
+        private static final long SOURCE_PROBE = -1;
+
+        private boolean isSourceProbe() {
+            return generation == SOURCE_PROBE;
+        }
+    }
 
     /** The change in circuit breaker state that a result caused. */
     enum BreakerChange {
@@ -43,9 +54,11 @@ final class TargetLimits {
     private record Limits(CircuitBreaker breaker, ThrottleHold hold, RateLimit rate) {
 
         int permits(int requested, long now) {
-            return hold.remaining(now).isPositive()
-                    ? 0
-                    : Math.min(breaker.availablePermits(requested, now), rate.available(now));
+            return permitsIgnoringBreaker(breaker.availablePermits(requested, now), now);
+        }
+
+        int permitsIgnoringBreaker(int requested, long now) {
+            return hold.remaining(now).isPositive() ? 0 : Math.min(requested, rate.available(now));
         }
 
         /**
@@ -101,12 +114,31 @@ final class TargetLimits {
                 || (fresh ? availablePermits(1, now) : availableRetryPermits(1, now)) == 0) {
             return Optional.empty();
         }
+        acquireRate(fresh, now);
+        breaker(fresh).recordStart();
+        return Optional.of(new Permit(fresh, breaker(fresh).generation()));
+    }
+
+    /** Returns how many source probes may be sent at once. */
+    int sourceProbePermits(boolean fresh, long now) {
+        int permits = overallLimits.permitsIgnoringBreaker(breaker(fresh).probesPerRound(), now);
+        return fresh ? permits : retryLimits.permitsIgnoringBreaker(permits, now);
+    }
+
+    /** Like {@link #admit}, for a source probe. */
+    Optional<Permit> admitSourceProbe(boolean fresh, long now) {
+        if (sourceProbePermits(fresh, now) == 0) {
+            return Optional.empty();
+        }
+        acquireRate(fresh, now);
+        return Optional.of(new Permit(fresh, Permit.SOURCE_PROBE));
+    }
+
+    private void acquireRate(boolean fresh, long now) {
         overallLimits.rate().acquire(now);
         if (!fresh) {
             retryLimits.rate().acquire(now);
         }
-        breaker(fresh).recordStart();
-        return Optional.of(new Permit(fresh, breaker(fresh).generation()));
     }
 
     private CircuitBreaker breaker(boolean fresh) {
@@ -120,7 +152,7 @@ final class TargetLimits {
 
     /** Returns whether a permit may still be used, which is false after a breaker state change or during a hold. */
     boolean isValid(Permit permit, long now) {
-        return isCurrent(permit)
+        return (isCurrent(permit) || permit.isSourceProbe())
                 && !remainingHold(now).isPositive()
                 && (permit.fresh() || !retryLimits.hold().remaining(now).isPositive());
     }
@@ -146,7 +178,7 @@ final class TargetLimits {
     BreakerChange recordSuccess(Permit permit, long now) {
         overallLimits.hold().recordSuccess();
         retryLimits.hold().end(now);
-        if (!isCurrent(permit)) {
+        if (!isCurrent(permit) && !permit.isSourceProbe()) {
             return BreakerChange.NONE;
         }
         successWindowEnd = Optional.of(Deadline.after(SUCCESS_WINDOW, now));

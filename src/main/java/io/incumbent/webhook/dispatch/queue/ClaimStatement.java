@@ -68,10 +68,10 @@ record ClaimStatement(DispatchConfig config) {
             ClaimRequest request,
             PausedSources paused,
             Optional<Mark> mark,
-            Duration claimDuration,
+            ClaimLeases leases,
             SizeLimit limit) {
         var exactSize = limit instanceof SizeLimit.SingleBody(int bytes) ? Optional.of(bytes) : Optional.empty();
-        var statement = variant(request, mark, limit)
+        var statement = leases.bindLeasesTo(variant(request, mark, limit))
                 .with("group_name", group)
                 .with("paused", paused.names().toArray(String[]::new))
                 .with("retries_from", mark.map(Mark::retries))
@@ -82,8 +82,7 @@ record ClaimStatement(DispatchConfig config) {
                 .with("exact_size", exactSize)
                 .with("max_bytes", limit.bytes())
                 .with("inline_bytes", BodyTransfer.LARGE_BYTES)
-                .with("owner", owner)
-                .with("lease_ms", claimDuration);
+                .with("owner", owner);
         return new FencedStatement<>(
                 term -> statement.with("term", term.map(Term::number)).withGenericPlan(),
                 term -> row -> readRow(row, owner, term));

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -18,9 +17,8 @@ import java.util.concurrent.CompletionStage;
 public interface ClaimStore {
 
     /**
-     * Claims due signals for {@code claimDuration}. The claim is limited by the request and by the memory budget for
-     * bodies. A signal whose body does not fit is skipped until there is memory for it. The caller must return the
-     * memory with {@link #release}.
+     * Claims due signals. The claim is limited by the request and by the memory budget for bodies. A signal whose body
+     * does not fit is skipped until there is memory for it. The caller must return the memory with {@link #release}.
      *
      * @return the result, which is {@link ClaimResult.NotLeader} if only the leader processes signals and this instance
      *     is not the leader
@@ -28,7 +26,7 @@ public interface ClaimStore {
      * @throws SQLException if the database call failed. Any signals that it claimed become due again when the claim
      *     expires.
      */
-    ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException;
+    ClaimResult claim(String owner, ClaimRequest request, ClaimLeases leases) throws SQLException;
 
     /**
      * Claims up to {@code max} due signals for a pull worker, split evenly between retries and fresh signals. If all
@@ -60,10 +58,10 @@ public interface ClaimStore {
     boolean extend(ClaimHandle claim, Duration claimDuration) throws SQLException;
 
     /**
-     * Extends claims to {@code claimDuration} from now. Skips claims that are locked, for example because their
-     * outcome is being recorded.
+     * Extends each claim to its full lease from now. Skips claims that are locked, for example because their outcome is
+     * being recorded.
      */
-    Extension extend(Collection<ClaimHandle> claims, Duration claimDuration) throws SQLException;
+    Extension extend(Collection<ClaimHandle> claims, ClaimLeases leases) throws SQLException;
 
     /**
      * The result of extending claims. A claim that is in neither set was locked, and keeps its previous deadline.
@@ -96,13 +94,5 @@ public interface ClaimStore {
 
         /** Only the leader processes signals, and this instance is not the leader. */
         record NotLeader() implements ClaimResult {}
-    }
-
-    /** Decides which claimed signals are too old for another attempt. */
-    @FunctionalInterface
-    interface Expiry {
-
-        /** Returns the outcome that dead-letters an expired signal, or empty if the signal may be processed. */
-        Optional<Outcome.Dead> outcomeIfExpired(ClaimedSignal signal);
     }
 }

@@ -4,6 +4,7 @@ import io.incumbent.election.FenceException;
 import io.incumbent.election.FencedStatement;
 import io.incumbent.election.FencedWork;
 import io.incumbent.election.Leadership;
+import io.incumbent.election.Term;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.driver.SqlStates;
@@ -14,6 +15,7 @@ import io.incumbent.webhook.dispatch.queue.ClaimStore.Extension;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Settlement;
 import io.incumbent.webhook.signal.SignalBody;
 import jakarta.inject.Singleton;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,7 +84,7 @@ class ClaimTransactions {
      *
      * @return the batch, or empty if the claim must be fenced and this instance is not the leader
      */
-    Optional<Claimed> claim(String owner, ClaimRequest request, Duration claimDuration, SizeLimit limit)
+    Optional<Claimed> claim(String owner, ClaimRequest request, ClaimLeases leases, SizeLimit limit)
             throws SQLException {
         var paused = lastSeenPauses;
         while (true) {
@@ -100,7 +102,7 @@ class ClaimTransactions {
                     request.withSources(sources),
                     paused,
                     marks.markFor(sources),
-                    claimDuration,
+                    leases,
                     limit);
             var result = completeAndClaim(completions, statement).map(Claimed::merge);
             var changedPauses = result.flatMap(Claimed::changedPauses);
@@ -217,17 +219,42 @@ class ClaimTransactions {
         if (outcomes.isEmpty()) {
             return Optional.of(Set.of());
         }
+        return runTransaction(
+                (connection, term) -> OutcomeStatement.settle(connection, identity, term, outcomes, onDue));
+    }
+
+    /** Returns the waiting signals that have reached the maximum age of their source and hold up an ordering key. */
+    List<ExpiryStatement.Expired> findExpired(Map<String, MaxAge> maxAges) throws SQLException {
+        return connections.withConnection(connection -> ExpiryStatement.find(connection, identity, maxAges));
+    }
+
+    /** Dead-letters signals that {@link #findExpired} has returned, and returns how many of them were still waiting. */
+    int deadLetter(List<ExpiryStatement.Expired> signals) throws SQLException {
+        var dueTimes = new ArrayList<Instant>();
+        var outcomes = runTransaction((connection, term) ->
+                        ExpiryStatement.deadLetter(connection, identity, term, signals, dueTimes::add))
+                .orElse(Map.of());
+        dueTimes.stream().min(Instant::compareTo).ifPresent(marks::lowerTo);
+        meters.recordSettled(outcomes, outcomes.keySet());
+        return outcomes.size();
+    }
+
+    /** The statements of a transaction. The term is empty if the transaction is not fenced. */
+    private interface Transaction<T> {
+        T run(Connection connection, Optional<Term> term) throws SQLException;
+    }
+
+    /** Commits a transaction. Returns empty if it must be fenced and this instance is not the leader. */
+    private <T> Optional<T> runTransaction(Transaction<T> transaction) throws SQLException {
         return switch (config.workers()) {
             case ALL ->
                 Optional.of(connections.withConnection(connection -> {
                     connection.setAutoCommit(false);
-                    var settled = OutcomeStatement.settle(connection, identity, Optional.empty(), outcomes, onDue);
+                    var result = transaction.run(connection, Optional.empty());
                     connection.commit();
-                    return settled;
+                    return result;
                 }));
-            case LEADER ->
-                runFenced((connection, term) ->
-                        OutcomeStatement.settle(connection, identity, Optional.of(term), outcomes, onDue));
+            case LEADER -> runFenced((connection, term) -> transaction.run(connection, Optional.of(term)));
         };
     }
 
@@ -240,15 +267,14 @@ class ClaimTransactions {
     }
 
     /** Extends the claims whose rows are not locked, and determines which of the others have been lost. */
-    Extension extendUnlocked(Collection<ClaimHandle> claims, Duration claimDuration) throws SQLException {
+    Extension extendUnlocked(Collection<ClaimHandle> claims, ClaimLeases leases) throws SQLException {
         if (claims.isEmpty()) {
             return new Extension(Set.of(), Set.of());
         }
         return connections.withConnection(connection -> {
             var handles = ClaimHandles.of(claims);
-            var extended = handles.query(
-                    connection,
-                    handles.bindTo(EXTEND_UNLOCKED, identity.group()).with("lease_ms", claimDuration));
+            var extended =
+                    handles.query(connection, leases.bindLeasesTo(handles.bindTo(EXTEND_UNLOCKED, identity.group())));
             var skipped = handles.filter(handle -> !extended.contains(handle));
             var lost = new HashSet<>(skipped.list());
             lost.removeAll(skipped.query(connection, skipped.bindTo(SELECT_HELD_CLAIMS, identity.group())));

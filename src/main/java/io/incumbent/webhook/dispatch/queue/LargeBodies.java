@@ -20,14 +20,14 @@ final class LargeBodies {
 
     private final ClaimTransactions transactions;
     private final Ticker ticker;
-    private final Duration claimDuration;
+    private final ClaimLeases leases;
     private volatile long claimsValidFrom;
 
     /** @param requestedAt when the claim statement was sent */
-    LargeBodies(ClaimTransactions transactions, Ticker ticker, Duration claimDuration, long requestedAt) {
+    LargeBodies(ClaimTransactions transactions, Ticker ticker, ClaimLeases leases, long requestedAt) {
         this.transactions = transactions;
         this.ticker = ticker;
-        this.claimDuration = claimDuration;
+        this.leases = leases;
         this.claimsValidFrom = requestedAt;
     }
 
@@ -58,7 +58,7 @@ final class LargeBodies {
 
     private void extendUntil(CountDownLatch finished, List<ClaimHandle> claims) {
         try {
-            while (!finished.await(claimDuration.toNanos() / 4, TimeUnit.NANOSECONDS)) {
+            while (!finished.await(leases.shortest().toNanos() / 4, TimeUnit.NANOSECONDS)) {
                 extend(claims);
             }
         } catch (InterruptedException _) {
@@ -69,7 +69,7 @@ final class LargeBodies {
     private void extend(List<ClaimHandle> claims) {
         long sentAt = ticker.nanos();
         try {
-            if (transactions.extendUnlocked(claims, claimDuration).extended().containsAll(claims)) {
+            if (transactions.extendUnlocked(claims, leases).extended().containsAll(claims)) {
                 claimsValidFrom = sentAt;
             }
         } catch (SQLException | RuntimeException e) {

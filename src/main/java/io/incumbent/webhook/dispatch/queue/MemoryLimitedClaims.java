@@ -6,12 +6,10 @@ import io.incumbent.platform.logging.LogRateLimiter;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.queue.ClaimMemory.Reservation;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
-import io.incumbent.webhook.dispatch.queue.ClaimStore.Expiry;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -33,19 +31,19 @@ class MemoryLimitedClaims {
     private final LogRateLimiter logLimit;
     private final ClaimTransactions transactions;
     private final ClaimMemory memory;
-    private final Expiry expiry;
+    private final ExpiredSignals expired;
     private final Ticker ticker;
 
-    MemoryLimitedClaims(ClaimTransactions transactions, ClaimMemory memory, Expiry expiry, Ticker ticker) {
+    MemoryLimitedClaims(ClaimTransactions transactions, ClaimMemory memory, ExpiredSignals expired, Ticker ticker) {
         this.transactions = transactions;
         this.memory = memory;
-        this.expiry = expiry;
+        this.expired = expired;
         this.ticker = ticker;
         this.logLimit = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
     }
 
     MemoryLimitedClaims withMemoryPartition(int parts) {
-        return new MemoryLimitedClaims(transactions, memory.partition(parts), expiry, ticker);
+        return new MemoryLimitedClaims(transactions, memory.partition(parts), expired, ticker);
     }
 
     void release(Collection<ClaimedSignal> signals) {
@@ -53,13 +51,14 @@ class MemoryLimitedClaims {
     }
 
     /** Repeats the claim while it returns nothing although more signals are due, as when a whole batch has expired. */
-    ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
+    ClaimResult claim(String owner, ClaimRequest request, ClaimLeases leases) throws SQLException {
         if (!acquireClaimPermit()) {
             return new ClaimResult.Busy(CompletableFuture.completedStage(null)); // The caller may retry immediately.
         }
         try {
             while (true) {
-                var result = claimOnce(owner, request, claimDuration);
+                expired.sweepIfDue();
+                var result = claimOnce(owner, request, leases);
                 boolean emptyButMore = result instanceof ClaimResult.Claimed(var signals, var more, var _)
                         && signals.isEmpty()
                         && more;
@@ -86,9 +85,9 @@ class MemoryLimitedClaims {
      * there is no memory for it, the smaller signals behind it are claimed instead. Every claim starts at the head, so
      * the large body is claimed as soon as it fits.
      */
-    private ClaimResult claimOnce(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
+    private ClaimResult claimOnce(String owner, ClaimRequest request, ClaimLeases leases) throws SQLException {
         var nextRelease = memory.nextRelease(); // Obtained first, so memory freed during the claim is not missed.
-        var head = claimBatch(owner, request, claimDuration, memory.reserveBatch(), SizeLimit.InOrder::new);
+        var head = claimBatch(owner, request, leases, memory.reserveBatch(), SizeLimit.InOrder::new);
         if (head.blockingBodyBytes().isEmpty()) {
             return head.result();
         }
@@ -96,12 +95,12 @@ class MemoryLimitedClaims {
         int bodyBytes = head.blockingBodyBytes().getAsInt();
         var reservation = memory.reserveBody(bodyBytes);
         if (reservation.isPresent()) {
-            return markMoreDue(claimBatch(owner, request, claimDuration, reservation.get(), SizeLimit.SingleBody::new)
+            return markMoreDue(claimBatch(owner, request, leases, reservation.get(), SizeLimit.SingleBody::new)
                     .result());
         }
 
         logWaitingForMemory(bodyBytes);
-        var rest = claimBatch(owner, request, claimDuration, memory.reserveBatch(), SizeLimit.SkipLarger::new)
+        var rest = claimBatch(owner, request, leases, memory.reserveBatch(), SizeLimit.SkipLarger::new)
                 .result();
         boolean nothingElseDue =
                 rest instanceof ClaimResult.Claimed(var signals, var more, var _) && signals.isEmpty() && !more;
@@ -121,14 +120,14 @@ class MemoryLimitedClaims {
     private Batch claimBatch(
             String owner,
             ClaimRequest request,
-            Duration claimDuration,
+            ClaimLeases leases,
             Reservation reservation,
             IntFunction<SizeLimit> limit)
             throws SQLException {
         List<ClaimedSignal> signals = List.of(); // The signals that keep their memory. After a failure, there are none.
         try {
             long requestedAt = ticker.nanos();
-            var result = transactions.claim(owner, request, claimDuration, limit.apply(reservation.bytes()));
+            var result = transactions.claim(owner, request, leases, limit.apply(reservation.bytes()));
             if (result.isEmpty()) {
                 return new Batch(new ClaimResult.NotLeader(), OptionalInt.empty());
             }
@@ -136,11 +135,11 @@ class MemoryLimitedClaims {
             var claimed = result.get();
             var withBodies = claimed.signals();
             if (claimed.bodiesOmitted()) {
-                var bodies = new LargeBodies(transactions, ticker, claimDuration, requestedAt);
+                var bodies = new LargeBodies(transactions, ticker, leases, requestedAt);
                 withBodies = bodies.read(withBodies);
                 requestedAt = bodies.claimsValidFrom();
             }
-            signals = deadLetterExpired(withBodies);
+            signals = expired.removeFrom(withBodies);
             boolean hasMore = claimed.nextBodyBytes().isPresent()
                     || claimed.foundOrphans()
                     || signals.size() < claimed.signals().size();
@@ -159,28 +158,5 @@ class MemoryLimitedClaims {
                     .with("bodyBytes", bodyBytes)
                     .with("limitBytes", memory.totalBytes()));
         }
-    }
-
-    /**
-     * Dead-letters the signals that are too old, and returns the others. If the update fails, the claims on the expired
-     * signals simply time out.
-     */
-    private List<ClaimedSignal> deadLetterExpired(List<ClaimedSignal> signals) {
-        var expired = new HashMap<ClaimHandle, Outcome>();
-        for (var signal : signals) {
-            expiry.outcomeIfExpired(signal).ifPresent(outcome -> expired.put(signal.handle(), outcome));
-        }
-        if (expired.isEmpty()) {
-            return signals;
-        }
-
-        try {
-            transactions.settle(expired);
-        } catch (SQLException | RuntimeException e) {
-            LOG.debug(LogMessage.of("failed to dead-letter expired signals").with("count", expired.size()), e);
-        }
-        return signals.stream()
-                .filter(signal -> !expired.containsKey(signal.handle()))
-                .toList();
     }
 }

@@ -10,6 +10,7 @@ import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,12 @@ final class OutcomeStatement {
     private OutcomeStatement() {}
 
     /** An ordering key, which is scoped to its source. */
-    private record OrderingKey(String source, String name) {}
+    record OrderingKey(String source, String name) {
+
+        /** The order in which a transaction unblocks keys, so that two transactions do not deadlock. */
+        static final Comparator<OrderingKey> LOCK_ORDER =
+                comparing(OrderingKey::source).thenComparing(OrderingKey::name);
+    }
 
     /**
      * Returns the statement that records successful deliveries. It takes one round trip, which is also one transaction
@@ -75,7 +81,7 @@ final class OutcomeStatement {
         var group = identity.group();
         var handles = ClaimHandles.of(outcomes.keySet());
         var batch = handles.list().stream().map(outcomes::get).toList();
-        var finishedKeys = new TreeSet<>(comparing(OrderingKey::source).thenComparing(OrderingKey::name));
+        var finishedKeys = new TreeSet<>(OrderingKey.LOCK_ORDER);
         var settled = new HashSet<>(handles.bindTo(SETTLE, group)
                 .with("term", term.map(Term::number))
                 .with("instance", identity.instance())
@@ -102,8 +108,9 @@ final class OutcomeStatement {
         return settled;
     }
 
-    private static void unblockNext(
-            Connection connection, String group, List<OrderingKey> keys, Consumer<Instant> onDue) throws SQLException {
+    /** Unblocks the first pending signal of each key. */
+    static void unblockNext(Connection connection, String group, List<OrderingKey> keys, Consumer<Instant> onDue)
+            throws SQLException {
         UNBLOCK_NEXT
                 .with("group_name", group)
                 .with("sources", Sql.column(keys, String[]::new, OrderingKey::source))

@@ -54,25 +54,26 @@ class PostgresClaimStore implements ClaimStore {
     public ClaimResult claim(String owner, int max, SourceSelection sources, Duration claimDuration)
             throws SQLException {
         var request = ClaimRequest.of(max).withSources(sources);
-        var result = claimWaitingForMemory(owner, request, claimDuration);
+        var leases = ClaimLeases.uniform(claimDuration);
+        var result = claimWaitingForMemory(owner, request, leases);
         boolean nothingClaimed = result instanceof ClaimResult.Claimed claimed
                 && claimed.signals().isEmpty();
         boolean mayRunMaintenance = nothingClaimed
                 && maintenance.tryReserveRun(/* underLoad= */ false).isZero(); // A zero wait reserves the run.
         if (mayRunMaintenance && maintenance.run().unblocked() > 0) {
-            return claimWaitingForMemory(owner, request, claimDuration);
+            return claimWaitingForMemory(owner, request, leases);
         }
         return result;
     }
 
-    private ClaimResult claimWaitingForMemory(String owner, ClaimRequest request, Duration claimDuration)
+    private ClaimResult claimWaitingForMemory(String owner, ClaimRequest request, ClaimLeases leases)
             throws SQLException {
         var deadline = Deadline.after(MAX_WAIT, ticker.nanos());
-        var result = claim(owner, request, claimDuration);
+        var result = claim(owner, request, leases);
         while (result instanceof ClaimResult.Busy(var retry)
                 && !deadline.hasPassed(ticker.nanos())
                 && awaitRetry(retry)) {
-            result = claim(owner, request, claimDuration);
+            result = claim(owner, request, leases);
         }
         return result;
     }
@@ -91,8 +92,8 @@ class PostgresClaimStore implements ClaimStore {
     }
 
     @Override
-    public ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
-        return limitedClaims.claim(owner, request, claimDuration);
+    public ClaimResult claim(String owner, ClaimRequest request, ClaimLeases leases) throws SQLException {
+        return limitedClaims.claim(owner, request, leases);
     }
 
     @Override
@@ -111,7 +112,7 @@ class PostgresClaimStore implements ClaimStore {
     }
 
     @Override
-    public Extension extend(Collection<ClaimHandle> claims, Duration claimDuration) throws SQLException {
-        return transactions.extendUnlocked(claims, claimDuration);
+    public Extension extend(Collection<ClaimHandle> claims, ClaimLeases leases) throws SQLException {
+        return transactions.extendUnlocked(claims, leases);
     }
 }

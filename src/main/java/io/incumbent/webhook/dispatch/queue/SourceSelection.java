@@ -21,6 +21,10 @@ public record SourceSelection(List<String> names, boolean inverted) {
         return new SourceSelection(names.stream().distinct().sorted().toList(), true);
     }
 
+    public boolean contains(String source) {
+        return names.contains(source) != inverted;
+    }
+
     /** Returns this selection without the given sources. */
     public SourceSelection without(Collection<String> excluded) {
         if (excluded.isEmpty()) {

@@ -17,6 +17,7 @@ import io.incumbent.webhook.intake.row.Fingerprint;
 import io.incumbent.webhook.intake.row.KeyText;
 import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.source.EventId;
+import io.incumbent.webhook.intake.source.Ordering;
 import io.incumbent.webhook.intake.source.Resends;
 import io.incumbent.webhook.intake.source.RetryBehavior;
 import io.incumbent.webhook.intake.source.Source;
@@ -124,8 +125,10 @@ record SignalKeys(
         return digest.digest(query.getBytes(US_ASCII));
     }
 
-    Optional<String> orderingKey(JsonValue body) {
-        return findInBody(orderingPointer, body);
+    Optional<String> orderingKey(String sourceName, Optional<Source> source, Optional<JsonValue> body) {
+        var ordering = source.map(Source::ordering).orElse(Ordering.DEFAULT);
+        return body.flatMap(value -> findInBody(ordering.pointer(orderingPointer), value))
+                .or(() -> ordering.fallbackKey(sourceName));
     }
 
     private static Optional<String> findInBody(Optional<JsonPointer> pointer, JsonValue body) {

@@ -69,7 +69,7 @@ public class SignalParser {
                 keys.suppliedKey(request, values, source)
                         .orElseGet(() -> keys.generatedKey(head, sourceName, digest, query, source.retryBehavior())),
                 digest,
-                values.body().flatMap(keys::orderingKey),
+                keys.orderingKey(sourceName, settings, values.body()),
                 contentType,
                 TraceContext.of(
                         head.headers().apply(TraceContext.TRACEPARENT),
@@ -140,11 +140,12 @@ public class SignalParser {
     public NewSignal createInternalSignal(String source, String key, SignalBody body) {
         SourceResolver.validateName(source);
         var document = bodies.parseJson(body);
+        var settings = Optional.ofNullable(sources.settingsByName().get(source));
         return new NewSignal(
                 source,
                 SignalKey.explicit(key),
                 document.digest(body.bytes()),
-                keys.orderingKey(document.value()),
+                keys.orderingKey(source, settings, Optional.of(document.value())),
                 JSON,
                 /* trace= */ Optional.empty(),
                 /* headers= */ Optional.empty(),

@@ -30,7 +30,8 @@ public record Source(
         List<String> headers,
         boolean acceptsAnyBody,
         Optional<Reply> successResponse,
-        List<Handshake> handshakes) {
+        List<Handshake> handshakes,
+        Ordering ordering) {
 
     public static final Pattern VALID_NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 

@@ -47,7 +47,8 @@ final class SourceParser {
                 ReplyParser.parseSuccessResponse(settings),
                 Stream.of("handshake-", "extra-handshake-")
                         .flatMap(prefix -> new HandshakeParser(settings, prefix, authentication).parse().stream())
-                        .toList());
+                        .toList(),
+                Ordering.parse(settings));
         rejectUnusedSettings();
         return source;
     }

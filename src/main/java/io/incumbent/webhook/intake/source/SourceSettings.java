@@ -57,6 +57,7 @@ final class SourceSettings {
         add("response-status", config.responseStatus());
         add("response-body", config.responseBody());
         addList("response-headers", config.responseHeaders());
+        add("ordering-pointer", config.orderingPointer());
     }
 
     private void add(String name, Optional<?> value) {

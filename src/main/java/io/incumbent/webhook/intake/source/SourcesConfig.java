@@ -2,6 +2,7 @@ package io.incumbent.webhook.intake.source;
 
 import io.incumbent.webhook.intake.signature.SignatureFormat.Algorithm;
 import io.incumbent.webhook.intake.signature.SignatureFormat.Encoding;
+import io.incumbent.webhook.signal.Expire;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithParentName;
 import java.net.URI;
@@ -69,6 +70,39 @@ public interface SourcesConfig {
          * timeout is {@code incumbent.delivery.timeout} for webhooks and one day for signals that a schedule creates.
          */
         Optional<Duration> timeout();
+
+        /**
+         * A JSON Pointer to the ordering key in this source's webhooks. It overrides
+         * {@code incumbent.signals.ordering-pointer}.
+         */
+        Optional<String> orderingPointer();
+
+        /** The maximum delay before the first retry. It overrides {@code incumbent.delivery.initial-backoff}. */
+        Optional<Duration> initialBackoff();
+
+        /** The maximum delay between two delivery attempts. It overrides {@code incumbent.delivery.max-backoff}. */
+        Optional<Duration> maxBackoff();
+
+        /** The age at which a signal is dead-lettered. It overrides {@code incumbent.delivery.max-age}. */
+        Optional<Duration> maxAge();
+
+        /**
+         * Which signals the maximum age applies to: {@code failed} or {@code always}. It overrides
+         * {@code incumbent.delivery.expire}.
+         */
+        Optional<Expire> expire();
+
+        /**
+         * How often this source's signals probe the delivery target while its circuit breaker is open. It cannot exceed
+         * {@code incumbent.delivery.breaker-max-delay}.
+         */
+        Optional<Duration> breakerMaxDelay();
+
+        /**
+         * How long an instance's claim on a signal from this source lasts unless the claim is extended. It overrides
+         * {@code incumbent.dispatch.claim-lease}.
+         */
+        Optional<Duration> claimLease();
 
         /** The value of the {@code Authorization} header in deliveries to the source's dedicated target. */
         Optional<String> authorization();

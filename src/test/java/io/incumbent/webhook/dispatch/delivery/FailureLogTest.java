@@ -105,7 +105,7 @@ class FailureLogTest {
                 "orders",
                 Target.of(url, 4, config, new DeliveryTimeouts(Map.of(), Map.of()), Tags.empty()),
                 config,
-                new RetrySchedule(config),
+                TestDelivery.policies(Map.of()),
                 _ -> CompletableFuture.completedStage(true),
                 () -> true,
                 TestDelivery.vertx(),

@@ -524,7 +524,7 @@ class HttpDeliveryTest {
                 "orders",
                 Target.of(url, maxInFlight, config, new DeliveryTimeouts(Map.of(), Map.of()), Tags.empty()),
                 config,
-                new RetrySchedule(config),
+                TestDelivery.policies(TestDelivery.withPrefix(values)),
                 term -> {
                     checkedTerms.add(term);
                     if (checkedTerms.size() > termChecksBeforeError) {

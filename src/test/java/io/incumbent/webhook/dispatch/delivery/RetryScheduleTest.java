@@ -6,7 +6,6 @@ import io.incumbent.Seeds;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -17,13 +16,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RetryScheduleTest {
 
     /** Uses the defaults: a 5 s initial backoff that triples up to 10 h, and a maximum age of 76 h. */
-    private final RetrySchedule schedule = new RetrySchedule(DeliverySettingsTest.config(Map.of()), new Random(7));
+    private final RetrySchedule schedule = schedule(Map.of());
 
     @ParameterizedTest
     @CsvSource({"1, PT5S", "2, PT15S", "3, PT45S", "9, PT9H6M45S", "10, PT10H", "2147483647, PT10H"})
     void jitterRangeGrowsUpToMaxBackoff(int attempt, Duration maxDelay) {
         var delays = IntStream.range(0, 2000)
-                .mapToObj(_ -> schedule.backoff(attempt, Duration.ZERO))
+                .mapToObj(_ -> schedule.backoff("shop", attempt, Duration.ZERO))
                 .sorted()
                 .toList();
 
@@ -38,7 +37,7 @@ class RetryScheduleTest {
             long retryAfter = random.nextLong(random.nextBoolean() ? 40_000 : 1_000_000_000);
             var cappedRetryAfter = retryAfter < 36_000 ? Duration.ofSeconds(retryAfter) : Duration.ofHours(10);
 
-            assertThat(schedule.backoff(attempt, Duration.ofSeconds(retryAfter)))
+            assertThat(schedule.backoff("shop", attempt, Duration.ofSeconds(retryAfter)))
                     .isBetween(cappedRetryAfter, Duration.ofHours(10));
         });
     }
@@ -47,11 +46,11 @@ class RetryScheduleTest {
     void schedulesFinalAttemptAtMaxAge() {
         var retryAfter = Duration.ofHours(9);
 
-        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(67), Duration.ZERO, retryAfter, "500"))
+        assertThat(schedule.retryOrDeadLetter("shop", Duration.ofHours(67), Duration.ZERO, retryAfter, "500"))
                 .isEqualTo(new Outcome.Failed(retryAfter, "500"));
-        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(70), Duration.ZERO, retryAfter, "500"))
+        assertThat(schedule.retryOrDeadLetter("shop", Duration.ofHours(70), Duration.ZERO, retryAfter, "500"))
                 .isEqualTo(new Outcome.Failed(Duration.ofHours(6), "500"));
-        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(76), Duration.ZERO, Duration.ZERO, "500"))
+        assertThat(schedule.retryOrDeadLetter("shop", Duration.ofHours(76), Duration.ZERO, Duration.ZERO, "500"))
                 .isInstanceOf(Outcome.Dead.class);
     }
 
@@ -68,11 +67,10 @@ class RetryScheduleTest {
         "4, 0, 0, 5, 2"
     })
     void schedulesFinalAttemptBeforeTheSignalExpires(int maxAge, int age, int duration, int backoff, Integer delay) {
-        var expiring =
-                new RetrySchedule(DeliverySettingsTest.config(Map.of("expire", "always", "max-age", maxAge + "s")));
+        var expiring = schedule(Map.of("expire", "always", "max-age", maxAge + "s"));
 
         var outcome = expiring.retryOrDeadLetter(
-                Duration.ofSeconds(age), Duration.ofSeconds(duration), Duration.ofSeconds(backoff), "500");
+                "shop", Duration.ofSeconds(age), Duration.ofSeconds(duration), Duration.ofSeconds(backoff), "500");
 
         if (delay == null) {
             assertThat(outcome).isInstanceOf(Outcome.Dead.class);
@@ -81,19 +79,8 @@ class RetryScheduleTest {
         }
     }
 
-    @Test
-    void expiresSignalBeforeFirstAttemptOnlyIfConfigured() {
-        var oldSignal = HttpDeliveryTest.signal(1, "k", Duration.ofMinutes(5), Optional.empty());
-        var recentSignal = HttpDeliveryTest.signal(1, "k", Duration.ofMinutes(5).minusMillis(1), Optional.empty());
-        var alwaysExpiring =
-                new RetrySchedule(DeliverySettingsTest.config(Map.of("expire", "always", "max-age", "5m")));
-
-        assertThat(alwaysExpiring.outcomeIfExpired(oldSignal))
-                .contains(new Outcome.Dead(
-                        "max-age",
-                        "expired: the signal is 30 d old, which exceeds incumbent.delivery.max-age (5 min)"));
-        assertThat(alwaysExpiring.outcomeIfExpired(recentSignal)).isEmpty();
-        assertThat(new RetrySchedule(DeliverySettingsTest.config(Map.of("max-age", "5m"))).outcomeIfExpired(oldSignal))
-                .isEmpty();
+    private static RetrySchedule schedule(Map<String, String> settings) {
+        var policies = TestDelivery.policies(TestDelivery.withPrefix(settings));
+        return new RetrySchedule(policies, DeliverySettingsTest.config(settings), new Random(7));
     }
 }

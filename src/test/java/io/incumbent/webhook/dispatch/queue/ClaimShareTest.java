@@ -173,7 +173,7 @@ class ClaimShareTest {
                             new ClaimRequest(20, 20, 10, false),
                             PausedSources.NONE,
                             Optional.empty(),
-                            LEASE,
+                            ClaimLeases.uniform(LEASE),
                             new SizeLimit.InOrder(Integer.MAX_VALUE))
                     .run(connection, Optional.empty());
 
@@ -257,7 +257,8 @@ class ClaimShareTest {
     }
 
     private static List<ClaimedSignal> claim(ClaimRequest request) throws SQLException {
-        return worker.claims().claim("a", request, LEASE) instanceof ClaimResult.Claimed(var signals, var _, var _)
+        return worker.claims().claim("a", request, ClaimLeases.uniform(LEASE))
+                        instanceof ClaimResult.Claimed(var signals, var _, var _)
                 ? signals
                 : List.of();
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.webhook.dispatch.delivery.TestDelivery;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Extension;
 import io.incumbent.webhook.dispatch.queue.Outcome.Completed;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -97,9 +97,8 @@ class ClaimStoreTest {
 
     @Test
     void deadLettersExpiredSignalsWhileClaiming() throws SQLException {
-        var expiringWorker = queue.withExpiry(signal -> signal.retryAge().compareTo(Duration.ofHours(1)) < 0
-                        ? Optional.empty()
-                        : Optional.of(new Dead("max-age", "expired")))
+        var expiringWorker = queue.withExpiry(TestDelivery.policies(
+                        Map.of("incumbent.delivery.expire", "always", "incumbent.delivery.max-age", "1h")))
                 .worker("strict", ALL);
         var ids = queue.insertSignals(3);
         queue.execute("UPDATE signals SET received_at = received_at - interval '3 h' WHERE id <> '" + ids.get(2) + "'");
@@ -108,7 +107,7 @@ class ClaimStoreTest {
                 .extracting(signal -> signal.handle().signal())
                 .containsExactly(ids.get(2));
 
-        assertThat(queue.queryRow(ids.getFirst(), "status, detail")).isEqualTo("DEAD expired");
+        assertThat(queue.queryRow(ids.getFirst(), "status, detail")).startsWith("DEAD expired");
         assertThat(expiringWorker
                         .meters()
                         .get("incumbent.dispatch.dead")
@@ -124,7 +123,10 @@ class ClaimStoreTest {
     @Test
     void acceptsEmptySettlementAndExtension() throws SQLException {
         assertThat(workerA.claims().settle(Map.of()).settled()).isEmpty();
-        assertThat(workerA.claims().extend(List.of(), LEASE).lost()).isEmpty();
+        assertThat(workerA.claims()
+                        .extend(List.of(), ClaimLeases.uniform(LEASE))
+                        .lost())
+                .isEmpty();
     }
 
     @Test
@@ -181,7 +183,7 @@ class ClaimStoreTest {
         var ids = queue.insertSignals(3);
         settle(workerA, claim(workerA, 1).getFirst(), new Requeued());
 
-        var newest = workerA.claims().claim("a", new ClaimRequest(1, 0, 0, true), LEASE);
+        var newest = workerA.claims().claim("a", new ClaimRequest(1, 0, 0, true), ClaimLeases.uniform(LEASE));
 
         assertThat(((ClaimResult.Claimed) newest).signals())
                 .extracting(signal -> signal.handle().signal())
@@ -242,7 +244,7 @@ class ClaimStoreTest {
         assertThat(settle(workerA, expiredClaim, new Requeued())).isEmpty();
         assertThat(workerA.claims().extend(expiredClaim.handle(), LEASE)).isFalse();
         assertThat(workerA.claims()
-                        .extend(List.of(expiredClaim.handle()), LEASE)
+                        .extend(List.of(expiredClaim.handle()), ClaimLeases.uniform(LEASE))
                         .lost())
                 .containsExactly(expiredClaim.handle());
         assertThat(queryRow(takenOver, "status, claimed_by")).isEqualTo("PROCESSING b");
@@ -280,7 +282,7 @@ class ClaimStoreTest {
         queue.advanceTime("14 s");
 
         var unknownHandle = new ClaimHandle(UUID.randomUUID(), "a", 1);
-        assertThat(workerA.claims().extend(List.of(slowClaim.handle(), unknownHandle), LEASE))
+        assertThat(workerA.claims().extend(List.of(slowClaim.handle(), unknownHandle), ClaimLeases.uniform(LEASE)))
                 .isEqualTo(new Extension(Set.of(slowClaim.handle()), Set.of(unknownHandle)));
         queue.advanceTime("14 s");
 
@@ -302,11 +304,12 @@ class ClaimStoreTest {
             statement.execute("UPDATE deliveries SET status = 'COMPLETED', finished_at = now() WHERE signal = '"
                     + handles.get(1).signal() + "'");
 
-            assertThat(workerA.claims().extend(handles, LEASE))
+            assertThat(workerA.claims().extend(handles, ClaimLeases.uniform(LEASE)))
                     .isEqualTo(new Extension(Set.of(handles.get(0), handles.get(2)), Set.of()));
             settlingConnection.commit();
         }
-        assertThat(workerA.claims().extend(handles, LEASE).lost()).containsExactly(handles.get(1));
+        assertThat(workerA.claims().extend(handles, ClaimLeases.uniform(LEASE)).lost())
+                .containsExactly(handles.get(1));
     }
 
     @Test

@@ -78,7 +78,7 @@ class CompletionsTest {
         var first = claimFirst(worker);
         queue.execute("UPDATE leadership SET term = term + 1");
 
-        assertThat(worker.claims().claim("a", ClaimRequest.of(9).after(first), LEASE))
+        assertThat(worker.claims().claim("a", ClaimRequest.of(9).after(first), ClaimLeases.uniform(LEASE)))
                 .isInstanceOf(ClaimResult.NotLeader.class);
 
         assertThat(first.areRecorded()).isFalse();
@@ -126,7 +126,7 @@ class CompletionsTest {
     }
 
     private static List<UUID> claimAfter(Worker worker, Completions completions) throws SQLException {
-        var result = worker.claims().claim("a", ClaimRequest.of(9).after(completions), LEASE);
+        var result = worker.claims().claim("a", ClaimRequest.of(9).after(completions), ClaimLeases.uniform(LEASE));
         return ((ClaimResult.Claimed) result)
                 .signals().stream().map(signal -> signal.handle().signal()).toList();
     }

@@ -73,7 +73,7 @@ class DatabaseEncodingTest {
                 handles.get(1), new Failed(LEASE, text),
                 handles.get(2), new Dead("410", text)));
         var completions = new Completions(Map.of(handles.get(3), new Completed(text)));
-        claims.claim("a", ClaimRequest.of(1).after(completions), LEASE);
+        claims.claim("a", ClaimRequest.of(1).after(completions), ClaimLeases.uniform(LEASE));
 
         assertThat(queue.statusCounts()).isEqualTo("COMPLETED=2 DEAD=1 FAILED=1");
         return queue.queryColumn("SELECT detail FROM deliveries"

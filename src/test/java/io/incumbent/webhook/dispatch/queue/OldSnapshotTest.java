@@ -128,7 +128,7 @@ class OldSnapshotTest {
         awaitLowWaterMark(SourceSelection.ALL);
         var completions = new Completions(Map.of(first.handle(), new Outcome.Completed("done")));
 
-        var result = worker.claims().claim("a", ClaimRequest.of(9).after(completions), LEASE);
+        var result = worker.claims().claim("a", ClaimRequest.of(9).after(completions), ClaimLeases.uniform(LEASE));
 
         assertThat(ids(((ClaimStore.ClaimResult.Claimed) result).signals())).containsExactly(ordered.getLast());
         assertThat(completions.areRecorded()).isTrue();
@@ -225,7 +225,7 @@ class OldSnapshotTest {
                             ClaimRequest.of(20).withSources(sources),
                             PausedSources.NONE,
                             mark,
-                            LEASE,
+                            ClaimLeases.uniform(LEASE),
                             new SizeLimit.InOrder(1 << 20))
                     .run(connection, Optional.empty());
             assertThat(claimed).hasSize(20);
@@ -245,8 +245,8 @@ class OldSnapshotTest {
     }
 
     private List<ClaimedSignal> claim(SourceSelection sources, int max) throws SQLException {
-        return ((ClaimResult.Claimed)
-                        worker.claims().claim("a", ClaimRequest.of(max).withSources(sources), LEASE))
+        return ((ClaimResult.Claimed) worker.claims()
+                        .claim("a", ClaimRequest.of(max).withSources(sources), ClaimLeases.uniform(LEASE)))
                 .signals();
     }
 

@@ -128,7 +128,7 @@ class StatementPlansTest {
                             ClaimRequest.of(32).withSources(sources),
                             PausedSources.NONE,
                             Optional.empty(),
-                            Duration.ofMinutes(1),
+                            ClaimLeases.uniform(Duration.ofMinutes(1)),
                             new SizeLimit.InOrder(1 << 20));
             try (var connection = PostgresServer.connect(analyzed.url)) {
                 for (int i = 0; i < 15; i++) {
@@ -165,7 +165,7 @@ class StatementPlansTest {
                                 request,
                                 PausedSources.NONE,
                                 mark,
-                                Duration.ofMinutes(1),
+                                ClaimLeases.uniform(Duration.ofMinutes(1)),
                                 limit);
 
                         assertThat(statement
@@ -197,7 +197,7 @@ class StatementPlansTest {
                         ClaimRequest.of(100),
                         PausedSources.NONE,
                         Optional.empty(),
-                        Duration.ofMinutes(1),
+                        ClaimLeases.uniform(Duration.ofMinutes(1)),
                         new SizeLimit.InOrder(1 << 20))
                 .run(connection, Optional.empty());
     }
@@ -210,11 +210,12 @@ class StatementPlansTest {
         var literals = Map.of(
                 "uuid[]", arrayLiteral("00000000-0000-0000-0000-000000000000"),
                 "text[]", arrayLiteral("x"),
+                "bytea[]", arrayLiteral("x"),
                 "int[]", arrayLiteral("1"),
                 "bigint[]", arrayLiteral("1"),
                 "bigint", "1",
                 "text", "new");
-        var sql = statement.toString().replace("? * interval", "1 * interval");
+        var sql = statement.toString().replace("? * interval", "1 * interval").replace("], ?)", "], 1)");
         return queue.queryColumn("EXPLAIN "
                 + Pattern.compile("\\?(?:::(\\w+(?:\\[])?))?").matcher(sql).replaceAll(parameter -> {
                     var type = Optional.ofNullable(parameter.group(1)).orElse("text");

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProviderTableTest {
 
     private static final Set<String> INTERNAL_SETTINGS = Set.of(
+            "always-ordered",
             "secret-format",
             "signed-id",
             "resends",
