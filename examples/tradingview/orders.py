@@ -11,7 +11,7 @@ from uuid import UUID
 from broker import Broker, Order, OrderRejected
 from psycopg import Connection
 
-# Keep this equal to incumbent.delivery.max-age. An engine that was frozen can still read older deliveries.
+# Keep this equal to the source's max-age. An engine that was frozen can still read older deliveries.
 MAX_AGE = timedelta(minutes=2)
 REQUEST_LIFETIME = timedelta(seconds=3)
 # Covers the clock skew between PostgreSQL and the broker, plus the time until the broker's lookup shows a new order.
