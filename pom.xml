@@ -6,7 +6,7 @@
 
   <groupId>io.incumbent</groupId>
   <artifactId>incumbent</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <name>Incumbent</name>
   <description>Leader election and failover for replicated services, with at most one leader at a time.</description>
   <licenses>

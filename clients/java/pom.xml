@@ -6,7 +6,7 @@
 
   <groupId>io.incumbent</groupId>
   <artifactId>incumbent-client-parent</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Incumbent clients for Java</name>
   <description>The parent POM of the Java clients for Incumbent, a leader election service.</description>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.incumbent</groupId>
     <artifactId>incumbent-client-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>incumbent-spring-boot</artifactId>

@@ -324,7 +324,7 @@ paths:
                     outage: {from: "2026-01-02T03:04:50.988Z", to: "2026-01-02T03:05:00Z", millis: 9012, ongoing: false,
                              planned: false, description: web-0 crashed}
                     instances:
-                      - {instance: web-1-77aa01fe, hostname: web-1, version: 0.1.0, startedAt: "2026-01-02T03:00:00Z",
+                      - {instance: web-1-77aa01fe, hostname: web-1, version: 0.2.0, startedAt: "2026-01-02T03:00:00Z",
                          lastHeartbeat: "2026-01-02T03:05:10Z", leader: true, stale: false, secondsSinceHeartbeat: 1.25,
                          name: web-1, candidacy: standing, priority: 0, mayTakeOver: false, ttlMillis: 9000, marginMillis: 1000,
                          heartbeatMillis: 3000, address: null, role: leader, roleLabel: Leader, storeError: null,
@@ -377,7 +377,7 @@ paths:
                 standby:
                   summary: A standby that can take over
                   value:
-                    - {instance: web-1-77aa01fe, hostname: web-1, version: 0.1.0, startedAt: "2026-01-02T03:00:00Z",
+                    - {instance: web-1-77aa01fe, hostname: web-1, version: 0.2.0, startedAt: "2026-01-02T03:00:00Z",
                        lastHeartbeat: "2026-01-02T03:05:10Z", leader: false, stale: false, secondsSinceHeartbeat: 1.25, name: web-1,
                        candidacy: standing, priority: 0, mayTakeOver: true, ttlMillis: 9000, marginMillis: 1000, heartbeatMillis: 3000, address: null,
                        role: standby, roleLabel: Standby, storeError: null, actions: [transfer, cordon]}
@@ -1550,7 +1550,7 @@ paths:
                     pause: null
                     outage: null
                     instances:
-                      - {instance: cron-0-1c9e04ab, hostname: cron-0, version: 0.1.0, startedAt: "2026-01-02T02:00:00Z",
+                      - {instance: cron-0-1c9e04ab, hostname: cron-0, version: 0.2.0, startedAt: "2026-01-02T02:00:00Z",
                          lastHeartbeat: "2026-01-02T02:10:00Z", leader: false, stale: true, name: cron-0, priority: 0,
                          secondsSinceHeartbeat: 3311.25, candidacy: draining, mayTakeOver: false, ttlMillis: 9000,
                          marginMillis: 1000, heartbeatMillis: 3000, address: null, role: stopped, roleLabel: Stopped,
@@ -2053,7 +2053,7 @@ components:
         instance: {type: string, examples: [web-0-1c9e04ab],
           description: "The instance ID, which changes on every start."}
         hostname: {type: string, examples: [web-0], description: The name of the instance's host or pod.}
-        version: {type: string, examples: [0.1.0], description: The Incumbent version that the instance is running.}
+        version: {type: string, examples: [0.2.0], description: The Incumbent version that the instance is running.}
         startedAt: {type: string, $ref: "#/components/schemas/Instant", description: When the instance started.}
         lastHeartbeat: {type: string, $ref: "#/components/schemas/Instant",
           description: The time of the instance's last heartbeat.}
