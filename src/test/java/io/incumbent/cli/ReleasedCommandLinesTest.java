@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the command lines in the released docs, help, chart, images, units and tests keep their meaning. */
+/** Checks that the command lines in the docs, help, chart, images, units and tests keep their meaning. */
 class ReleasedCommandLinesTest {
 
     @Test
@@ -99,7 +99,7 @@ class ReleasedCommandLinesTest {
         assertThat(result.out()).contains("incumbent");
     }
 
-    /** The images and the chart use these. ReleasedExitCodesTest checks their exit codes. */
+    /** The images and the chart use these. */
     @ParameterizedTest
     @ValueSource(
             strings = {

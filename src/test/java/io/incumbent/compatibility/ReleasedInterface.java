@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** The interfaces that must stay backward compatible, each with its {@link Baseline} and its collector. */
+/** The interfaces that must not change by accident, each with its {@link Baseline} and its collector. */
 enum ReleasedInterface {
     HTTP,
     KEYS,

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Verifies that the checkout satisfies the baselines in {@code src/test/resources/released}.
- * {@code ReleasedBehaviorTest} covers the HTTP responses.
- */
+/** Verifies that the checkout satisfies the baselines in {@code src/test/resources/released}. */
 class ReleasedInterfacesTest {
 
     @ParameterizedTest

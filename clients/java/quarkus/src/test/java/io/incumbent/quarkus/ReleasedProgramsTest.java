@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Programs that use only the API of commit 2d37b251, and that also pass with its client. */
+/** Tests common ways in which applications combine the client with the framework. */
 @QuarkusTest
 @Timeout(300)
 class ReleasedProgramsTest {

@@ -29,7 +29,7 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Programs that use only the API of commit 2d37b251, and that also pass with its client. */
+/** Tests common ways in which applications combine the client with the framework. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedProgramsTest {
