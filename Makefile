@@ -87,7 +87,7 @@ test-patroni: $(BUILT) ## Partition the zone of both primaries, under Patroni an
 	@scripts/test patroni
 test-browser: $(BUILT) ## Test the web UI in Chromium. CHROMIUM=path SHOTS=directory
 	@scripts/test browser
-test-upgrades: $(BUILT) ## Test upgrades from and rollbacks to earlier releases
+test-upgrades: $(BUILT) ## Test upgrades from earlier releases, and the rollback to the latest one
 	@scripts/test upgrades
 test-redis: $(BUILT) ## Test the lease on another server, such as Valkey. REDIS_SERVER=path
 	@scripts/test redis

@@ -18,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that the current build can take over a database written by each earlier version without losing data. */
+/** Verifies that the current build can take over a database written by an earlier version without losing data. */
 @NeedsProcesses
 @Extended
 class ReleasedDatabasesTest {
@@ -42,7 +42,7 @@ class ReleasedDatabasesTest {
                     + " WHERE key LIKE 'order%' ORDER BY arrival";
 
     @ParameterizedTest
-    @ValueSource(strings = {"a50987a", "f42a9e5"})
+    @ValueSource(strings = {"a50987a", "f42a9e5", "c889c71d"})
     void preservesDataAndDeliversPendingSignals(String release) throws Exception {
         var url = ReleasedDatabase.restore(PostgresServer.shared(), release);
         var before = snapshotData(url);

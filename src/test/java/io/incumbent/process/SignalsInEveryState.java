@@ -75,10 +75,6 @@ final class SignalsInEveryState {
         }
     }
 
-    void stopTracking(List<String> ids) {
-        ids.forEach(statusById::remove);
-    }
-
     private void send() {
         send("{\"n\": 1.50, \"text\": \"\u00fc\"}");
     }

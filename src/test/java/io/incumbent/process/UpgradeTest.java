@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Slice;
-import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,12 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the documented upgrade and rollback procedures against a real build of each earlier version. */
+/**
+ * Tests the documented upgrade procedures against real builds of earlier releases. The data of every release must open,
+ * but only the latest release supports a rolling upgrade and a rollback.
+ */
 @Tag("upgrades")
 @NeedsProcesses
 class UpgradeTest {
@@ -51,49 +51,43 @@ class UpgradeTest {
             "888cc0f8",
             "41453148",
             "2e6134af",
-            "ec34139b");
+            "ec34139b",
+            "c889c71d");
 
-    private record Scenario(String release, boolean rolling, int roles) {
-        boolean isRollingFromLatest() {
-            return rolling && release.equals(RELEASES.getLast());
-        }
+    private record Scenario(String release, boolean rolling, int roles) {}
+
+    static List<Scenario> rollingScenarios() {
+        return slice(List.of(RELEASES.getLast()), /* rolling= */ true);
     }
 
-    static List<Scenario> latestScenarios() {
-        return slice(Scenario::isRollingFromLatest);
+    static List<Scenario> stoppedScenarios() {
+        return slice(RELEASES, /* rolling= */ false);
     }
 
-    static List<Scenario> otherScenarios() {
-        return slice(Predicate.not(Scenario::isRollingFromLatest));
-    }
-
-    private static List<Scenario> slice(Predicate<Scenario> condition) {
+    private static List<Scenario> slice(List<String> releases, boolean rolling) {
         var scenarios = new ArrayList<Scenario>();
         for (int roles = 1; roles <= 2; roles++) {
-            for (boolean rolling : List.of(true, false)) {
-                for (var release : RELEASES) {
-                    scenarios.add(new Scenario(release, rolling, roles));
-                }
+            for (var release : releases) {
+                scenarios.add(new Scenario(release, rolling, roles));
             }
         }
-        scenarios.removeIf(condition.negate());
         return Slice.of(scenarios, scenarios.size());
     }
 
     /** Most installations upgrade this way, so CI runs this test. The other one runs in {@code make test-release}. */
     @ParameterizedTest
-    @MethodSource("latestScenarios")
+    @MethodSource("rollingScenarios")
     void rollingUpgradeFromLatestReleasePreservesData(Scenario scenario) throws Exception {
-        upgradeAndRollBack(scenario);
+        run(scenario);
     }
 
     @ParameterizedTest
-    @MethodSource("otherScenarios")
-    void otherUpgradesPreserveData(Scenario scenario) throws Exception {
-        upgradeAndRollBack(scenario);
+    @MethodSource("stoppedScenarios")
+    void stoppedUpgradeFromAnyReleasePreservesData(Scenario scenario) throws Exception {
+        run(scenario);
     }
 
-    private static void upgradeAndRollBack(Scenario scenario) throws Exception {
+    private static void run(Scenario scenario) throws Exception {
         assumeThat(new ProcessBuilder("git", "cat-file", "-e", scenario.release())
                         .start()
                         .waitFor())
@@ -138,14 +132,7 @@ class UpgradeTest {
                 deployment.deploy(scenario.release());
                 var gaps = new ArrayList<>(List.of(deployment.deploy(CURRENT_BUILD)));
 
-                if (Set.of(FIRST_RELEASE, SECOND_RELEASE).contains(scenario.release())) {
-                    deployment.assertRejectsNewerSchema(scenario.release());
-                }
-                if (scenario.release().equals(SECOND_RELEASE)) {
-                    deployment.prepareRollback(setup.urlOf(
-                            scenario.roles() == 2 ? AdministratorSetup.OWNER : AdministratorSetup.APPLICATION));
-                }
-                if (!scenario.release().equals(FIRST_RELEASE)) {
+                if (scenario.release().equals(RELEASES.getLast())) {
                     gaps.add(deployment.deploy(scenario.release()));
                     gaps.add(deployment.deploy(CURRENT_BUILD));
                 }
@@ -181,11 +168,11 @@ class UpgradeTest {
             var gap = CompletableFuture.supplyAsync(() -> measureLongestLeaderGap(done), Thread::startVirtualThread);
             try {
                 var old = List.copyOf(running);
-                if (scenario.roles() == 2 && release.equals(CURRENT_BUILD)) {
-                    migrate(release);
-                }
                 if (!scenario.rolling()) {
                     stop(old);
+                }
+                if (scenario.roles() == 2 && release.equals(CURRENT_BUILD)) {
+                    migrate(release);
                 }
                 for (int i = 0; i < 2; i++) {
                     var next = start(release);
@@ -213,25 +200,6 @@ class UpgradeTest {
             cluster.useProgram(executableOf(release).toAbsolutePath());
             var job = cluster.run(Map.of("INCUMBENT_DATABASE_USERNAME", AdministratorSetup.OWNER), "migrate");
             assertThat(job.exit().join()).as(cluster.log(job)).isZero();
-        }
-
-        void assertRejectsNewerSchema(String release) throws IOException {
-            var old = start(release);
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(cluster.log(old)).contains("newer"));
-            // The instance may log the error before it starts listening.
-            await().atMost(TIMEOUT).until(() -> cluster.client().status(old.httpPort(), "/health/db") == 503);
-            stop(List.of(old));
-        }
-
-        void prepareRollback(String ownerUrl) throws IOException {
-            signals.verifyAndComplete(leader().orElseThrow().httpPort());
-            signals.populate(leader().orElseThrow().httpPort(), false);
-            signals.stopTracking(LeadershipStoreFixture.rows(ownerUrl, "SELECT id FROM signals WHERE NOT json"));
-            PostgresServer.execute(
-                    ownerUrl,
-                    Files.readString(Path.of("docs/reference/earlier-builds.md"))
-                            .replaceFirst("(?s).*?## Rollback to schema version 2.*?```sql(.*?)```.*", "$1"));
         }
 
         private static boolean supportsSources(String release) {

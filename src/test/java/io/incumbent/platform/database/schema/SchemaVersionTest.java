@@ -47,6 +47,7 @@ class SchemaVersionTest {
 
     @ParameterizedTest
     @CsvSource({
+        "0.2.0,          0.1.0,          0.1.0",
         "1.0.0,          0.9,            0.9",
         "1.0,            1.0.0,          1.0.0",
         "1.0.0-SNAPSHOT, 1.0.0,          1.0.0",
