@@ -87,8 +87,11 @@ tests:
         values: 1x10 stale
       - series: incumbent_group_state{group="brief",state="degraded"}
         values: 1x5 stale
+      - series: incumbent_group_state{group="brief",state="healthy"}
+        values: _x6 1x20
+      # The group still needs attention after it has recovered, for example because of a dead letter.
       - series: incumbent_group_needs_attention{group="brief"}
-        values: 1x5 0x20
+        values: 1x26
     promql_expr_test:
       - expr: count by (alertname, group) (ALERTS{alertstate="firing",severity="critical"})
         eval_time: 4m

@@ -230,7 +230,7 @@ groups:
       - alert: IncumbentGroupDegraded
         expr: |
           max by (cluster, namespace, group) (last_over_time(incumbent_group_state{state="degraded"}[2m]))
-          unless on (cluster, namespace, group) incumbent_group_needs_attention == 0
+          unless on (cluster, namespace, group) incumbent_group_state{state!~"degraded|no_leader"}
           unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m])
           unless on (cluster, namespace, group) last_over_time(incumbent_work_consecutive_failures[2m]) >= 3
           unless on (cluster, group) incumbent_leader
