@@ -15,6 +15,7 @@ const PROBLEM_LABELS: Record<string, string> = {
   job_failed: "Job failed",
   job_overdue: "Job overdue",
   deliveries_failing: "Deliveries failing",
+  dead_letters: "Dead letters",
   standby_store_error: "Standby failing",
 };
 
@@ -23,6 +24,9 @@ export function describeState({state, problems = []}: Pick<GroupStatus, "state" 
   const {label, tone} = STATE_STYLES[state] ?? UNKNOWN_STYLE;
   const labels = problems.flatMap(problem => PROBLEM_LABELS[problem] ?? []);
   if (state === "no_leader") return {labels: [label, ...labels], tone};
+  // Dead letters can remain for a long time, so they must not hide a state such as maintenance mode.
+  if (problems.includes("dead_letters") && labels.length === 1 && state !== "healthy")
+    return {labels: [label, ...labels], tone: "problem"};
   if (labels.length > 0) return {labels, tone: "problem"};
   if (problems.length > 0 && state !== "degraded") return {labels: ["Needs attention"], tone: "problem"};
   return {labels: [label], tone};

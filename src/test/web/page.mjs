@@ -314,6 +314,8 @@ try {
   await confirm(button(page, "Pause failover"), "network maintenance");
   await expectHeading(page, "Leader: web-2 (failover paused)");
   await expectText(page, "network maintenance");
+  await expectText(page, "1 signal is dead-lettered");
+  assert.deepEqual(await page.locator(".status .pill").allTextContents(), ["Maintenance mode", "Dead letters"]);
   await checkLayoutAndAccessibility(page, "maintenance-mode");
   process.kill(web2.pid, "SIGKILL");
   const killedAt = Date.now();

@@ -1944,9 +1944,12 @@ components:
         problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"},
           description: Why the group needs attention. Empty if it does not.}
     GroupProblem:
-      description: "`degraded` stands for a degraded or unknown state with any other cause. More values may be added."
+      description: "`dead_letters` means that dead-lettered signals have yet to be retried or deleted, and does not
+        affect the state. `degraded` stands for a degraded or unknown state with any other cause. More values may be
+        added."
       type: string
-      enum: [no_leader, work_failing, job_failed, job_overdue, deliveries_failing, standby_store_error, degraded]
+      enum: [no_leader, work_failing, job_failed, job_overdue, deliveries_failing, dead_letters, standby_store_error,
+        degraded]
     GroupList:
       description: All groups in the database.
       type: object

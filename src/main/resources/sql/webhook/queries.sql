@@ -106,11 +106,11 @@ SELECT (SELECT count(*) FROM members) AS instances,
           FROM pg_roles r, pg_database d
          WHERE r.rolname = session_user AND d.datname = current_database()) AS connections_available;
 
--- name: select_recent_failures
+-- name: select_failures
 -- Counts the failed attempts since the last successful delivery, and finds out whether one of them is a minute old and
 -- has yet to be retried successfully. No index covers completed signals, so the query looks for that delivery where the
 -- dispatcher is working: among the newest signals, before the latest failure, and before the oldest waiting signal.
--- Without failures, it does not look at all.
+-- Without failures, it does not look at all. It also counts the dead letters of any age, up to QueueCounts.MAX_COUNT.
 WITH troubled AS MATERIALIZED (
     (SELECT signal, status, past, finished_at, claimed_at FROM deliveries
       WHERE group_name = :group_name AND status = 'FAILED' ORDER BY signal DESC LIMIT 50)
@@ -129,7 +129,9 @@ anchors (signal) AS (
                  WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
                    AND attempt = 0 ORDER BY due_at, arrival LIMIT 1))
 SELECT count(*) AS failures,
-       coalesce(bool_or(status = 'FAILED' AND at < statement_timestamp() - interval '1 minute'), false) AS persistent
+       coalesce(bool_or(status = 'FAILED' AND at < statement_timestamp() - interval '1 minute'), false) AS persistent,
+       (SELECT count(*) FROM (SELECT FROM deliveries WHERE group_name = :group_name AND status = 'DEAD'
+                               ORDER BY signal LIMIT 10000) AS dead_letters) AS dead
   FROM failures
  WHERE at > (SELECT coalesce(max(d.finished_at), '-infinity') FROM anchors CROSS JOIN LATERAL (
                     SELECT group_name, status, finished_at FROM deliveries

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.awaitility.Awaitility;
 
 /**
@@ -76,6 +77,15 @@ final class ObservedGroups implements AutoCloseable {
                                'group_name', 'report-' || n, 'instance', 'cron-' || lpad(n::text, 8, '0'))) copy
                      WHERE original.group_name = 'report'""".formatted(table, first, last));
         }
+    }
+
+    /** Stores a signal that was dead-lettered a month ago. */
+    void insertOldDeadLetter(String group) {
+        execute("""
+                INSERT INTO signals (id, group_name, source, key, body_digest, body, received_by)
+                VALUES ('%1$s', '%2$s', 'default', '%1$s', sha256('{}'), '{}', 'test');
+                INSERT INTO deliveries (signal, group_name, source, status, finished_at)
+                VALUES ('%1$s', '%2$s', 'default', 'DEAD', now() - interval '30 days')""".formatted(UUID.randomUUID(), group));
     }
 
     /** Starts an observer, and waits until it responds on both ports. */

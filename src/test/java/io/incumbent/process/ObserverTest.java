@@ -62,6 +62,7 @@ class ObserverTest {
             }
             checkMetrics(observer);
             assertThat(groups.cluster.log(observer)).doesNotContain("Redis", "runtime profile");
+            checkDeadLetters(groups, observer);
             checkRetirement(groups, observer);
             checkStatementCount(groups, observer);
             checkDatabaseOutage(groups, observer);
@@ -146,6 +147,27 @@ class ObserverTest {
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.toSet());
+    }
+
+    /** An old dead letter needs attention until it is gone, but leaves the state of its group unchanged. */
+    private static void checkDeadLetters(ObservedGroups groups, InstanceProcess observer) throws IOException {
+        var attention = "incumbent_group_needs_attention\\{group=\"report\",?} ";
+        groups.insertOldDeadLetter("report");
+
+        assertThat(groups.cluster.execute(ObservedGroups.observerSettings(), 2, "groups", "--check"))
+                .containsPattern("report +idle +dead_letters ")
+                .contains("Groups that need attention (4 of 20):");
+        await("the dead letter is reported").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
+                .containsPattern(attention + "1.0"));
+        new OpenApiSchemas()
+                .assertMatches(
+                        "GroupList", new JsonObject(get(observer, "/groups").asString()));
+        checkListAgreesWithEachStatus(observer);
+
+        groups.execute("UPDATE deliveries SET status = 'COMPLETED'");
+
+        await("the problem is resolved").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
+                .containsPattern(attention + "0.0"));
     }
 
     private static void checkRetirement(ObservedGroups groups, InstanceProcess observer) throws IOException {

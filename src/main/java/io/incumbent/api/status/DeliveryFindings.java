@@ -6,11 +6,12 @@ import io.incumbent.election.status.Finding;
 import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.webhook.query.DeliveryPause;
 import io.incumbent.webhook.query.DeliveryState;
+import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.query.RejectedWebhooks;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports deliveries that are paused or failing, and webhooks that were rejected. */
+/** Reports deliveries that are paused or failing, webhooks that were rejected, and dead letters. */
 public final class DeliveryFindings {
     private DeliveryFindings() {}
 
@@ -32,7 +33,25 @@ public final class DeliveryFindings {
         if (deliveries.rejected().stream().anyMatch(RejectedWebhooks::recent)) {
             findings.add(rejected(deliveries.rejected().getFirst())); // The newest entry is first.
         }
+        if (deliveries.dead() > 0) {
+            findings.add(deadLetters(deliveries.dead())); // They may be old, so any other action takes precedence.
+        }
         return findings;
+    }
+
+    /**
+     * Dead letters remain until an operator acts, and say nothing about whether the group works now. They therefore
+     * change neither the state, which alerts depend on, nor the headline, where they would look like the cause of an
+     * outage.
+     */
+    private static Finding deadLetters(int count) {
+        var subject = count == 1
+                ? "1 signal is"
+                : "%d%s signals are".formatted(count, count >= QueueCounts.MAX_COUNT ? " or more" : "");
+        return Finding.of(subject + " dead-lettered and must be retried or deleted.")
+                .withProblem(Problem.DEAD_LETTERS)
+                .withAction("Run 'incumbent signals --status dead' to see the errors. Then use 'incumbent retry' or"
+                        + " 'incumbent queue delete'.");
     }
 
     private static Finding rejected(RejectedWebhooks latest) {

@@ -27,7 +27,8 @@ public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<Deliv
         }
         try {
             var health = queries.health();
-            var findings = DeliveryFindings.of(new DeliveryState(health.failing(), health.pauses(), health.rejected()));
+            var findings = DeliveryFindings.of(
+                    new DeliveryState(health.failing(), health.dead(), health.pauses(), health.rejected()));
             return new StatusResponse(StatusEvaluator.evaluate(evidence, findings), Optional.of(health));
         } catch (DatabaseUnavailableException | PoolExhaustedException _) {
             return withoutDeliveries(evidence);

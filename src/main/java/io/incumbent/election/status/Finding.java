@@ -41,7 +41,7 @@ public record Finding(
         return new Finding(reason, label, Optional.of(value), problem, action, runbook);
     }
 
-    Finding withProblem(Problem value) {
+    public Finding withProblem(Problem value) {
         return new Finding(reason, label, state, Optional.of(value), action, runbook);
     }
 

@@ -66,6 +66,7 @@ public record GroupStatus(
         JOB_FAILED,
         JOB_OVERDUE,
         DELIVERIES_FAILING,
+        DEAD_LETTERS,
         STANDBY_STORE_ERROR,
         /** The state is degraded or unknown, and no other problem of the election or the work explains it. */
         DEGRADED;
@@ -73,7 +74,7 @@ public record GroupStatus(
         boolean replacesDegraded() {
             return switch (this) {
                 case NO_LEADER, WORK_FAILING, JOB_FAILED, JOB_OVERDUE -> true;
-                case DELIVERIES_FAILING, STANDBY_STORE_ERROR, DEGRADED -> false;
+                case DELIVERIES_FAILING, DEAD_LETTERS, STANDBY_STORE_ERROR, DEGRADED -> false;
             };
         }
 

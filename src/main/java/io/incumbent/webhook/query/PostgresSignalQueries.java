@@ -84,7 +84,7 @@ public class PostgresSignalQueries implements SignalQueries {
         var state = DeliveryState.read(runner);
         double oldestSeconds = runner.query(forGroup(SELECT_OLDEST_WAITING), row -> row.getLong(1) / 1e3)
                 .getFirst();
-        return new DeliveryHealth(counts().dead(), oldestSeconds, state.failing(), state.pauses(), state.rejected());
+        return new DeliveryHealth(state.dead(), oldestSeconds, state.failing(), state.pauses(), state.rejected());
     }
 
     @Override

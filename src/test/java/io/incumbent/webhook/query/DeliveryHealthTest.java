@@ -68,4 +68,12 @@ class DeliveryHealthTest {
         assertThat(queries.health().failing()).isFalse();
         assertThat(queries.health().dead()).isEqualTo(5);
     }
+
+    @Test
+    void countOfDeadLettersIsCapped() {
+        queue.insertSignals(QueueCounts.MAX_COUNT + 1);
+        queue.execute("UPDATE deliveries SET status = 'DEAD', finished_at = now()");
+
+        assertThat(queries.health().dead()).isEqualTo(QueueCounts.MAX_COUNT);
+    }
 }
