@@ -105,7 +105,7 @@ class LauncherTest {
         assertThat(process.waitFor()).as("%s", output).isEqualTo(7);
         assertThat(output)
                 .as("the process ID, the standard input and the arguments")
-                .startsWith(Long.toString(process.pid()), "input", "-Xmx128m")
+                .startsWith(Long.toString(process.pid()), "input", "-Xmx512m")
                 .endsWith("run", "a=b c");
         assertThat(Files.readString(directory.resolve("environment")).split("\0", -1))
                 .filteredOn(entry -> entry.contains(SECRET) || VARIABLES.containsKey(entry.split("=", 2)[0]))
