@@ -81,11 +81,12 @@ final class ObservedGroups implements AutoCloseable {
 
     /** Stores a signal that was dead-lettered a month ago. */
     void insertOldDeadLetter(String group) {
+        var id = UUID.randomUUID();
         execute("""
                 INSERT INTO signals (id, group_name, source, key, body_digest, body, received_by)
                 VALUES ('%1$s', '%2$s', 'default', '%1$s', sha256('{}'), '{}', 'test');
                 INSERT INTO deliveries (signal, group_name, source, status, finished_at)
-                VALUES ('%1$s', '%2$s', 'default', 'DEAD', now() - interval '30 days')""".formatted(UUID.randomUUID(), group));
+                VALUES ('%1$s', '%2$s', 'default', 'DEAD', now() - interval '30 days')""".formatted(id, group));
     }
 
     /** Starts an observer, and waits until it responds on both ports. */
