@@ -8,7 +8,9 @@ import java.util.Set;
  */
 final class IntentionalChanges {
 
-    private static final Set<String> ENTRIES = Set.of();
+    private static final Set<String> ENTRIES = Set.of(
+            // The window dropped the second "on" of "on", "off" and "on". Only retries of failed requests now match.
+            "incumbent.signals.body-window=5m");
 
     private IntentionalChanges() {}
 

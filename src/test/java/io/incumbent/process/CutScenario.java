@@ -26,7 +26,6 @@ import static io.incumbent.process.CutSteps.LARGE_WEBHOOK;
 import static io.incumbent.process.CutSteps.MIGRATE;
 import static io.incumbent.process.CutSteps.MISSED_RUN;
 import static io.incumbent.process.CutSteps.NOTHING;
-import static io.incumbent.process.CutSteps.ORDERED_BUFFER;
 import static io.incumbent.process.CutSteps.ORDERING_KEY;
 import static io.incumbent.process.CutSteps.OTHER_GROUPS_JOB;
 import static io.incumbent.process.CutSteps.POSTGRES_LEASE;
@@ -106,7 +105,7 @@ enum CutScenario {
     RESEND_CONFIRMATION("SET confirmed", PUSH.then(ALERTS).then(AS_STANDBY), ALERT, DELIVERED),
     MATCHED_CONFIRMATION(
             "r SET confirmed", PUSH.then(AS_LEADER).then(victim(WEBHOOK)).then(FAILED_REQUEST), WEBHOOK, DELIVERED),
-    ORDERED_ARRIVAL("incumbent arrivals", PUSH.then(ALERTS).then(ORDERED_BUFFER).then(AS_STANDBY), ALERT, DELIVERED),
+    ORDERED_ARRIVAL("incumbent arrivals", PUSH.then(ALERTS).then(AS_STANDBY), ALERT, DELIVERED),
     SCHEDULE("INTO signals", PUSH.then(MISSED_RUN), START, DELIVERED),
 
     DELIVERY_CLAIM("SET status = 'PROCESSING'", PUSH.then(AS_LEADER), LARGE_WEBHOOK, DELIVERED),

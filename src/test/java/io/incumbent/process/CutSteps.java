@@ -44,7 +44,6 @@ final class CutSteps {
     static final Step ALERTS = set("SOURCES_ALERTS_SCHEME", "tradingview").then(set("SOURCES_ALERTS_SECRET", SECRET));
     static final Step FREQUENT_HEARTBEATS = set("INSTANCE_HEARTBEAT_INTERVAL", "1s");
     static final Step ORDERING_KEY = set("SIGNALS_ORDERING_POINTER", "/account");
-    static final Step ORDERED_BUFFER = set("SIGNALS_OUTAGE_BUFFER", "5m").then(ORDERING_KEY);
     static final Step RIDE_THROUGH =
             set("ELECTION_DATABASE_OUTAGE", "ride-through").then(set("ELECTION_TTL", "7s"));
     static final Step SHORT_RETENTION = set("SIGNALS_RETENTION", "5s");

@@ -56,8 +56,6 @@ class LargestWebhookTest {
         var settings = Map.of(
                 "JAVA_HOME",
                 System.getProperty("java.home"),
-                "INCUMBENT_SIGNALS_OUTAGE_BUFFER",
-                "5m",
                 "INCUMBENT_SOURCES_GITHUB_SCHEME",
                 "github",
                 "INCUMBENT_SOURCES_GITHUB_SECRET",

@@ -53,6 +53,7 @@ class ReleasedDatabasesTest {
                         Map.of(
                                 "INCUMBENT_ELECTION_GROUP", "orders",
                                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
+                                "INCUMBENT_SIGNALS_BODY_WINDOW", "5m",
                                 "INCUMBENT_DISPATCH_URL", target.url().toString())))) {
             redis.withClient(client -> client.psetex("incumbent:{orders}:lease", 3000, LEASE_VALUE));
             redis.withClient(client -> client.hset(
@@ -80,8 +81,7 @@ class ReleasedDatabasesTest {
                     .first()
                     .asString()
                     .contains("\"order\":4");
-            // The earlier version stored this body without an idempotency key, so the request must be deduplicated by
-            // content.
+            // The earlier version stored this body without an idempotency key, and its body window still applies.
             Webhooks.post(given(at(leader.httpPort())).body("{\"order\":6,\"side\":\"buy\"}"), "/signals")
                     .then()
                     .body("status", is("duplicate"));
