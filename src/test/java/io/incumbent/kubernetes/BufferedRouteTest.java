@@ -25,10 +25,7 @@ class BufferedRouteTest {
     @ValueSource(strings = {"readiness", "endpointslice"})
     void frozenPodOrRolloutFailsNoWebhook(String routing) {
         try (var routed = RoutedRelease.install(
-                EntryPoint.HAPROXY_BUFFERED,
-                routing,
-                "--set",
-                "incumbent.sources.caller.retries=false,incumbent.signals.outage-buffer=5m")) {
+                EntryPoint.HAPROXY_BUFFERED, routing, "--set", "incumbent.sources.caller.retries=false")) {
             var cluster = routed.namespace().cluster();
             var caller = routed.caller();
             for (var pod : routed.release().pods()) {

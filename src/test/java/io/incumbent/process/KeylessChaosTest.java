@@ -81,6 +81,7 @@ class KeylessChaosTest {
     private final Set<InstanceProcess> killed = new HashSet<>();
 
     @AutoClose
+    @SuppressWarnings("NullAway.Init") // Started by the test.
     private InstanceCluster cluster;
 
     @Test

@@ -199,7 +199,7 @@ public class IdempotentInsert {
                 .with("arrival_times", SignalColumns.arrivalTimes(rows))
                 .with(
                         "needs_record",
-                        Sql.column(rows, Boolean[]::new, row -> plainInsert && row.mayBeResend() ? true : null))
+                        Sql.column(rows, Boolean[]::new, row -> (plainInsert && row.mayBeResend()) ? true : null))
                 .with("last_uses", useColumn(rowsWithUses, uses, Use::last))
                 .with("key_uses", useColumn(rowsWithUses, uses, Use::number));
         return new FencedStatement<>(
