@@ -1,5 +1,5 @@
 -- The statements of RequestTable. A "body" is a source and a digest of the canonical body and the query string. Every
--- statement that adds or confirms a request runs under the lock of its body.
+-- statement that adds or confirms a request runs under a lock of its body.
 
 -- name: lock_bodies
 -- The table lock shows other instances that this is Incumbent's transaction; see lock_holders.sql.

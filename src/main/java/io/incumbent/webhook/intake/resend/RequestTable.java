@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads and writes the {@code signal_requests} table. */
 @Singleton
@@ -40,8 +41,17 @@ public class RequestTable {
     private static final SqlStatement CONFIRM_UNLESS_MATCHED =
             SqlStatement.load(FILE, "confirm_unless_matched").expendable();
 
-    /** Bodies share this many locks, so that a large batch cannot exhaust the lock table. */
+    /** Bodies share this many locks of each kind, so that a large batch cannot exhaust the lock table. */
     private static final int LOCKS = 64;
+
+    /**
+     * The two locks of a body. Matching requests takes both. Recording a new event and recording a success need not
+     * exclude each other: an unseen success only makes the former leave its request to be matched.
+     */
+    private enum Lock {
+        REQUESTS,
+        SUCCESSES
+    }
 
     private final String group;
 
@@ -50,9 +60,11 @@ public class RequestTable {
     }
 
     /** The locks are taken in order, which prevents deadlocks. */
-    private SqlStatement lock(List<RequestKey> keys) {
+    @SuppressWarnings("EnumOrdinal") // The order of the constants is the order of locking.
+    private SqlStatement lock(List<RequestKey> keys, Lock... locks) {
         var stripes = keys.stream()
                 .map(key -> Byte.toUnsignedInt(key.fingerprint().digest().get(0)) % LOCKS)
+                .flatMap(stripe -> Stream.of(locks).map(lock -> lock.ordinal() * LOCKS + stripe))
                 .distinct()
                 .sorted();
         return LOCK_BODIES.with("group_name", group).with("stripes", stripes.toArray(Integer[]::new));
@@ -77,7 +89,7 @@ public class RequestTable {
     /** @param notFailed the requests that this instance knows not to have failed */
     SqlStatement recordNewEvents(List<SignalRow> rows, Set<RequestKey> notFailed) {
         var keys = rows.stream().map(row -> RequestKey.of(row.signal())).toList();
-        return lock(keys)
+        return lock(keys, Lock.REQUESTS)
                 .then(bindKeys(RECORD_NEW_EVENTS, keys)
                         .with("digests", digests(keys))
                         .with("arrival_times", SignalColumns.arrivalTimes(rows))
@@ -90,7 +102,7 @@ public class RequestTable {
 
     /** Inserts new requests as unconfirmed. A known request keeps its earliest time of arrival. */
     void lockAndRecord(Connection connection, List<RequestKey> keys, List<Instant> arrivals) throws SQLException {
-        lock(keys)
+        lock(keys, Lock.values())
                 .then(bindKeys(RECORD, keys)
                         .with("digests", digests(keys))
                         .with("arrival_times", Sql.column(arrivals, String[]::new, Instant::toString)))
@@ -167,7 +179,7 @@ public class RequestTable {
     }
 
     void lockAndConfirm(Connection connection, List<RequestKey> keys) throws SQLException {
-        lock(keys).then(bindKeys(CONFIRM, keys)).execute(connection);
+        lock(keys, Lock.values()).then(bindKeys(CONFIRM, keys)).execute(connection);
     }
 
     /**
@@ -179,7 +191,7 @@ public class RequestTable {
             throws SQLException {
         connection.setAutoCommit(false);
         return limits.statement(connection)
-                .then(lock(keys))
+                .then(lock(keys, Lock.SUCCESSES))
                 .then(bindKeys(CONFIRM_UNLESS_MATCHED, keys).withGenericPlan())
                 .thenCommit()
                 .query(connection, row -> keys.get(row.getInt("n") - 1));

@@ -40,7 +40,7 @@ public class Confirmations {
     /** Shorter than {@code OutageBuffer}'s, so that after an outage confirmations usually precede buffered signals. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
-    /** The pause between two writes under load, which leaves the locks of the bodies to the writers of signals. */
+    /** The pause between two writes under load, because one large write costs less than several small ones. */
     static final Duration BATCH_INTERVAL = Duration.ofMillis(10);
 
     private static final int MAX_BATCH_SIZE = 1000;
