@@ -10,8 +10,8 @@ SELECT pg_advisory_xact_lock(hashtextextended('incumbent requests ' || :group_na
 
 -- name: record_new_events
 -- Records the requests that can neither repeat another request nor have been repeated, each with its signal. The
--- requests in :unmatchable, which include these, are those that this instance knows not to have failed. An equal request
--- that arrived later can be a resend, because this statement may have been delayed until its own senders gave up.
+-- requests in :unmatchable, which include these, are those that this instance knows not to have failed. An equal
+-- request that arrived later can be a resend, because this statement may have been delayed until its senders gave up.
 WITH input AS MATERIALIZED (
     SELECT * FROM unnest(:sources::text[], :keys::text[], :digests::bytea[], :arrival_times::timestamptz[],
                          :periods_ms::bigint[], :signals::uuid[])
@@ -85,7 +85,8 @@ UPDATE signal_requests r
   FROM unnest(:sources::text[], :keys::text[], :originals::uuid[], :ids::uuid[], :digests::bytea[], :bodies::bytea[],
               :content_types::text[], :traceparents::text[], :tracestates::text[], :headers::text[],
               :json_flags::boolean[], :ordering_keys::text[])
-       AS i (source, key, original, id, digest, body, content_type, traceparent, tracestate, headers, json, ordering_key)
+       AS i (source, key, original, id, digest, body, content_type, traceparent, tracestate, headers, json,
+             ordering_key)
  WHERE r.group_name = :group_name AND r.source = i.source AND r.key = i.key
    AND r.signal IS NULL AND r.duplicate_of IS NULL;
 
@@ -100,8 +101,8 @@ UPDATE signal_requests r SET confirmed = true
  WHERE r.group_name = :group_name AND r.source = i.source AND r.key = i.key;
 
 -- name: confirm_unless_matched
--- Skips and returns each request that is a duplicate, or is followed by one. Its success can reveal another event, which
--- must get its signal in the same transaction.
+-- Skips and returns each request that is a duplicate, or is followed by one. Its success can reveal another event,
+-- which must get its signal in the same transaction.
 --
 -- The commit survives a crash, but does not wait for a synchronous replica: while it waited, the other instances would
 -- still expect a resend.
