@@ -14,6 +14,8 @@ import io.incumbent.stores.RedisServer;
 import io.restassured.response.ValidatableResponse;
 import java.io.IOException;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -92,11 +94,14 @@ class PooledClusterTest {
     @Test
     void supportsFullSignalLifecycleThroughPooler() {
         int port = awaitSingleLeader().httpPort();
-        String id = post(port, "/signals", "{\"side\": \"buy\"}")
-                .body("status", is("accepted"))
-                .extract()
-                .path("id");
-        post(port, "/signals", "{\"side\":\"buy\"}").body("status", is("duplicate"), "id", is(id));
+        var requestId = UUID.randomUUID();
+        Supplier<ValidatableResponse> sendCopy = () -> given(at(port))
+                .header("Incumbent-Request-Id", requestId)
+                .body("{\"side\": \"buy\"}")
+                .post("/signals")
+                .then();
+        String id = sendCopy.get().body("status", is("accepted")).extract().path("id");
+        sendCopy.get().body("status", is("duplicate"), "id", is(id));
 
         claimAndReport(port, id, "fail", ", \"dead\": true");
         given(at(port)).get("/signals?status=DEAD").then().body("signals.id", hasItem(id));
