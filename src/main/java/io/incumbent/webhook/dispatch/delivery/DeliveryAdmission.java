@@ -151,7 +151,8 @@ final class DeliveryAdmission {
             limits.recordInconclusive(delivery.permit(), now);
             return;
         }
-        boolean targetPaused = limits.recordThrottled(delivery.permit(), retryAfter, now);
+        boolean targetPaused = limits.recordThrottled(
+                delivery.permit(), delivery.signal().handle().signal(), retryAfter, now);
         if (targetPaused) {
             LOG.warn(LogMessage.of("delivery target is throttling requests; deliveries paused")
                     .with("target", targetName)

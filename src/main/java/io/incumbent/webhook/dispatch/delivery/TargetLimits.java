@@ -5,6 +5,7 @@ import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -213,12 +214,12 @@ final class TargetLimits {
      *
      * @return whether this response puts the whole target on hold
      */
-    boolean recordThrottled(Permit permit, Duration retryAfter, long now) {
+    boolean recordThrottled(Permit permit, UUID signal, Duration retryAfter, long now) {
         var limits = permit.fresh() ? overallLimits : retryLimits;
         recordInconclusive(permit, now);
         limits.rate().recordThrottled(now);
         boolean canHold = !Deadline.isPending(successWindowEnd, now);
-        boolean holdStarted = limits.hold().recordThrottled(retryAfter, canHold, now);
+        boolean holdStarted = limits.hold().recordThrottled(signal, retryAfter, canHold, now);
         return holdStarted && permit.fresh();
     }
 

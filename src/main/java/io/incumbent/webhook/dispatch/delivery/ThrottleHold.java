@@ -3,10 +3,13 @@ package io.incumbent.webhook.dispatch.delivery;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Durations;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * Pauses deliveries to a target that has requested a delay with Retry-After. The pause, called a hold, starts only
- * after several consecutive throttling responses, because a single one may apply to just one signal or tenant. The most
+ * after several signals in a row were throttled, because a response may apply to just one signal or tenant. The most
  * recent response determines the duration. Not thread-safe.
  */
 final class ThrottleHold {
@@ -15,7 +18,7 @@ final class ThrottleHold {
     static final Duration MAX_HOLD = Duration.ofHours(1);
 
     private final int threshold;
-    private int consecutiveThrottles;
+    private final Set<UUID> throttledSignals = new HashSet<>();
     private Deadline holdDeadline;
 
     /** @param threshold how many different signals in a row must be throttled to start a hold */
@@ -30,24 +33,26 @@ final class ThrottleHold {
      * @param canHold false if a delivery has just succeeded, so no hold may start. The response is still counted.
      * @return whether a new hold has started
      */
-    boolean recordThrottled(Duration retryAfter, boolean canHold, long now) {
+    boolean recordThrottled(UUID signal, Duration retryAfter, boolean canHold, long now) {
         boolean wasOnHold = remaining(now).isPositive();
-        consecutiveThrottles = Math.min(consecutiveThrottles + 1, threshold);
-        boolean startsHold = !wasOnHold && canHold && consecutiveThrottles == threshold;
+        if (throttledSignals.size() < threshold) {
+            throttledSignals.add(signal);
+        }
+        boolean startsHold = !wasOnHold && canHold && throttledSignals.size() == threshold;
         if (wasOnHold || startsHold) {
             holdDeadline = Deadline.after(Durations.min(retryAfter, MAX_HOLD), now);
-            consecutiveThrottles = 0;
+            throttledSignals.clear();
         }
         return startsHold;
     }
 
     /** Resets the count of consecutive throttling responses. An active hold continues. */
     void recordSuccess() {
-        consecutiveThrottles = 0;
+        throttledSignals.clear();
     }
 
     void end(long now) {
-        consecutiveThrottles = 0;
+        throttledSignals.clear();
         holdDeadline = new Deadline(now);
     }
 

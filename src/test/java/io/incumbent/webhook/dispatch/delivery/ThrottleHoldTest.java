@@ -9,6 +9,7 @@ import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,15 @@ class ThrottleHoldTest {
     }
 
     @Test
+    void retriesOfOneSignalSuspendNoOthers() {
+        var signal = UUID.randomUUID();
+        for (int i = 0; i < 10; i++) {
+            hold.recordThrottled(signal, Duration.ofMinutes(10), true, ticker.nanos());
+        }
+        assertThat(remainingTargetHold()).isZero();
+    }
+
+    @Test
     void successResetsConsecutiveCount() {
         throttle(9);
         throttle(9);
@@ -53,7 +63,7 @@ class ThrottleHoldTest {
     @Test
     void countsThrottledResponsesEvenWhileHoldIsDisallowed() {
         for (int i = 0; i < 5; i++) {
-            assertThat(hold.recordThrottled(Duration.ofSeconds(5), false, ticker.nanos()))
+            assertThat(hold.recordThrottled(UUID.randomUUID(), Duration.ofSeconds(5), false, ticker.nanos()))
                     .isFalse();
         }
         assertThat(throttle(5)).isTrue();
@@ -104,7 +114,7 @@ class ThrottleHoldTest {
     }
 
     private boolean throttle(int seconds) {
-        return hold.recordThrottled(Duration.ofSeconds(seconds), true, ticker.nanos());
+        return hold.recordThrottled(UUID.randomUUID(), Duration.ofSeconds(seconds), true, ticker.nanos());
     }
 
     private Duration remainingTargetHold() {
