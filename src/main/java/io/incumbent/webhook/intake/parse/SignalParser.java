@@ -74,7 +74,7 @@ public class SignalParser {
                 TraceContext.of(
                         head.headers().apply(TraceContext.TRACEPARENT),
                         head.headers().apply(TraceContext.TRACESTATE)),
-                headersToStore(head, settings, query),
+                headersToStore(head, source, query),
                 content.isEmbeddableJson(),
                 source.standbyMayStore(),
                 content.body());
@@ -88,13 +88,14 @@ public class SignalParser {
     }
 
     private static Optional<StoredHeaders> headersToStore(
-            IntakeRequest.Head head, Optional<Source> settings, String query) {
-        if (settings.isEmpty() && query.isEmpty()) {
+            IntakeRequest.Head head, ResolvedSource source, String query) {
+        if (source.settings().isEmpty() && query.isEmpty()) {
             return Optional.empty();
         }
         var headers = new ArrayList<Map.Entry<String, String>>();
-        settings.ifPresent(
-                source -> headers.addAll(source.headersToStore(head.allHeaders().get())));
+        source.settings()
+                .ifPresent(settings ->
+                        headers.addAll(settings.headersToStore(head.allHeaders().get(), source.credentials())));
         if (!query.isEmpty()) {
             headers.add(Map.entry(StoredHeaders.QUERY, query));
         }

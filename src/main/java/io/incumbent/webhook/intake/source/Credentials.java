@@ -8,6 +8,7 @@ import io.incumbent.webhook.intake.request.Location;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -57,8 +58,19 @@ public final class Credentials {
         return PROVIDER_HEADERS.contains(name);
     }
 
-    boolean appearIn(String text) {
+    /** Also finds a secret that is percent-encoded, as in a header in which a proxy repeats the URL. */
+    public boolean appearInHeader(String value) {
+        return appearIn(value) || (value.contains("%") && hasField(value, (_, field) -> appearInDecoded(field)));
+    }
+
+    private boolean appearIn(String text) {
         return secrets.stream().anyMatch(text::contains);
+    }
+
+    /** Decoding has turned each plus sign into a space, unless the sender had encoded it. */
+    private boolean appearInDecoded(String text) {
+        var normalized = text.replace('+', ' ');
+        return secrets.stream().anyMatch(secret -> normalized.contains(secret.replace('+', ' ')));
     }
 
     /**
@@ -81,14 +93,22 @@ public final class Credentials {
     }
 
     private boolean isRemoved(String parameter, Set<String> alsoRemoved) {
-        return FormData.parse(parameter.getBytes(ISO_8859_1)).fields().entrySet().stream()
+        return hasField(parameter, (name, field) -> {
+            var lowercaseName = name.toLowerCase(Locale.ROOT);
+            return alsoRemoved.contains(lowercaseName)
+                    || PROVIDER_PARAMETERS.contains(lowercaseName)
+                    || locations.stream().anyMatch(location -> location.isQueryParameter(name))
+                    || appearInDecoded(field);
+        });
+    }
+
+    /** @param condition receives the decoded name of each field, and the whole field as {@code name=value} */
+    private static boolean hasField(String encoded, BiPredicate<String, String> condition) {
+        return FormData.parse(encoded.getBytes(ISO_8859_1)).fields().entrySet().stream()
                 .anyMatch(field -> {
                     var name = decode(field.getKey());
-                    var lowercaseName = name.toLowerCase(Locale.ROOT);
-                    return alsoRemoved.contains(lowercaseName)
-                            || PROVIDER_PARAMETERS.contains(lowercaseName)
-                            || locations.stream().anyMatch(location -> location.isQueryParameter(name))
-                            || appearIn(name + "=" + decode(field.getValue().getFirst()));
+                    return field.getValue().stream()
+                            .anyMatch(value -> condition.test(name, name + "=" + decode(value)));
                 });
     }
 

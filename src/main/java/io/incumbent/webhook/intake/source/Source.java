@@ -88,11 +88,12 @@ public record Source(
     }
 
     /** Returns the request headers to store with the signal. A header that carries a secret is never stored. */
-    public List<Map.Entry<String, String>> headersToStore(List<Map.Entry<String, String>> requestHeaders) {
+    public List<Map.Entry<String, String>> headersToStore(
+            List<Map.Entry<String, String>> requestHeaders, Credentials secrets) {
         return requestHeaders.stream()
                 .filter(header -> shouldStore(header.getKey().toLowerCase(Locale.ROOT)))
                 .filter(header -> header.getValue().chars().noneMatch(Character::isISOControl))
-                .filter(header -> !credentials.appearIn(header.getValue()))
+                .filter(header -> !secrets.appearInHeader(header.getValue()))
                 .toList();
     }
 

@@ -67,6 +67,7 @@ class StoredRequestTest {
                 "X-Gitlab-Token", "another-secret",
                 "aeg-sas-key", "another-secret",
                 "X-Original-URI", "/signals/s?key=" + SECRET,
+                "X-Forwarded-URI", "/signals/s?key=%%%02X%s".formatted((int) SECRET.charAt(0), SECRET.substring(1)),
                 "Incumbent-Query", "admin=true");
 
         var signal = SignalRequests.parseValid(parser, request(List.of("s"), true, "key=" + SECRET, values));
