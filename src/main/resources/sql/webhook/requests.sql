@@ -33,6 +33,20 @@ INSERT INTO signal_requests (group_name, source, key, body_digest, arrived_at, s
 SELECT :group_name, source, key, digest, arrived_at, signal FROM input WHERE digest NOT IN (TABLE doubtful)
     ON CONFLICT (group_name, source, key) DO NOTHING;
 
+-- name: select_earlier
+-- Returns, for each request that has one, the signal of an equal request that arrived within the given time before it.
+SELECT i.n, r.signal
+  FROM unnest(:sources::text[], :digests::bytea[], :arrival_times::timestamptz[], :spans_ms::bigint[])
+       WITH ORDINALITY AS i (source, digest, arrived_at, span_ms, n)
+ CROSS JOIN LATERAL (
+       SELECT found.signal FROM (VALUES (true), (false)) AS states (confirmed) CROSS JOIN LATERAL (
+              SELECT coalesce(signal, duplicate_of) AS signal FROM signal_requests
+               WHERE group_name = :group_name AND source = i.source AND body_digest = i.digest
+                 AND confirmed = states.confirmed AND coalesce(signal, duplicate_of) IS NOT NULL
+                 AND arrived_at BETWEEN i.arrived_at - i.span_ms * interval '1 ms' AND i.arrived_at
+               ORDER BY arrived_at DESC LIMIT 1) AS found
+        LIMIT 1) AS r;
+
 -- name: record
 INSERT INTO signal_requests AS r (group_name, source, key, body_digest, arrived_at)
 SELECT :group_name, source, key, digest, min(arrived_at)
@@ -104,9 +118,7 @@ UPDATE signal_requests r SET confirmed = true
 -- Skips and returns each request that is a duplicate, or is followed by one. Its success can reveal another event,
 -- which must get its signal in the same transaction.
 --
--- The commit survives a crash, but does not wait for a synchronous replica: while it waited, the other instances would
--- still expect a resend.
-SELECT set_config('synchronous_commit', 'local', true) FOR KEY SHARE;
+-- The commit waits for a synchronous replica. Otherwise, a promotion could turn a success back into a failure.
 WITH found AS MATERIALIZED (
     SELECT r.place, i.n, EXISTS (
            SELECT FROM signal_requests d

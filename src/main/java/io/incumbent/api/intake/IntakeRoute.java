@@ -8,6 +8,7 @@ import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.SenderConnection;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.SignalsConfig.Authentication;
 import io.incumbent.webhook.intake.parse.ResolvedSource;
@@ -23,6 +24,8 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -31,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -151,8 +155,9 @@ class IntakeRoute {
 
     private void store(RoutingContext context, IntakeRequest.Head head, SignalBody body, ResolvedSource source) {
         var response = context.response();
-        var request =
-                new IntakeRequest(head, body, readDelays.tick(), () -> !response.closed(), new CompletableFuture<>());
+        var sender = new SenderConnection(
+                readDelays.tick(), () -> !response.closed(), task -> runAfterNextRead(context.request(), task));
+        var request = new IntakeRequest(head, body, sender, new CompletableFuture<>());
         var eventLoop = context.vertx().getOrCreateContext();
         var _ = intake.submit(request, source)
                 .whenComplete((result, failure) -> eventLoop.runOnContext(_ -> {
@@ -163,6 +168,18 @@ class IntakeRoute {
                         respond(context, request, source, result);
                     }
                 }));
+    }
+
+    /**
+     * An event loop alternates between reading from its connections and running tasks. It looks for scheduled tasks
+     * only once in each turn, so a task that one of them schedules runs after the next reads.
+     */
+    private static void runAfterNextRead(HttpServerRequest request, Runnable task) {
+        var loop = ((ConnectionBase) request.connection()).channel().eventLoop();
+        Runnable scheduleAgain = () -> {
+            var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+        };
+        var _ = loop.schedule(scheduleAgain, 0, TimeUnit.NANOSECONDS);
     }
 
     /** Returns the source name in the path, or else those in the query string. */

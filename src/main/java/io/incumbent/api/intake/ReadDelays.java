@@ -16,7 +16,7 @@ final class ReadDelays {
     private static final Duration MAX_GAP = Duration.ofSeconds(2);
 
     /** How long the requests that queued up during a pause can take to be read. */
-    private static final Duration BACKLOG_TIME = Duration.ofSeconds(1);
+    private static final Duration BACKLOG_TIME = Duration.ofSeconds(10);
 
     private final Ticker ticker;
     private long lastTickNanos;
@@ -33,7 +33,9 @@ final class ReadDelays {
     synchronized Duration tick() {
         long now = ticker.nanos();
         if (now - lastTickNanos > MAX_GAP.toNanos()) {
-            pauseStartNanos = lastTickNanos;
+            if (backlogEnd.hasPassed(lastTickNanos)) { // Otherwise, requests from the previous pause may be unread.
+                pauseStartNanos = lastTickNanos;
+            }
             backlogEnd = Deadline.after(BACKLOG_TIME, now);
         }
         lastTickNanos = now;

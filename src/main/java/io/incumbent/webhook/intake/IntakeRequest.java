@@ -3,32 +3,25 @@ package io.incumbent.webhook.intake;
 import io.incumbent.webhook.intake.request.FormData;
 import io.incumbent.webhook.intake.request.RequestValues;
 import io.incumbent.webhook.signal.SignalBody;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * A webhook request as it was received, before any validation.
  *
- * @param unreadFor how long the request may have waited in its socket, which is zero unless the process was paused
- * @param connected returns whether the sender is still connected. It can be called on any thread.
+ * @param sender the connection on which the request arrived
  * @param successSent completed by the HTTP layer, with whether it has written a success response to an open connection
  */
 public record IntakeRequest(
-        Head head,
-        SignalBody body,
-        Duration unreadFor,
-        BooleanSupplier connected,
-        CompletableFuture<Boolean> successSent) {
+        Head head, SignalBody body, SenderConnection sender, CompletableFuture<Boolean> successSent) {
 
     public IntakeRequest(Head head, SignalBody body) {
-        this(head, body, Duration.ZERO, () -> true, new CompletableFuture<>());
+        this(head, body, SenderConnection.ALWAYS_OPEN, new CompletableFuture<>());
     }
 
     /**

@@ -1,10 +1,13 @@
 package io.incumbent.webhook.signal;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The request headers that are stored with a signal, exactly as they were received, and its query string.
@@ -46,6 +49,13 @@ public record StoredHeaders(String text) {
             text.append(header.getKey()).append(": ").append(header.getValue()).append('\n');
         }
         return new StoredHeaders(text.toString());
+    }
+
+    public StoredHeaders onlyAscii() {
+        return new StoredHeaders(text.lines()
+                .filter(US_ASCII.newEncoder()::canEncode)
+                .map(line -> line + "\n")
+                .collect(Collectors.joining()));
     }
 
     /** Returns the headers by name. The values of a repeated header are joined with commas, as HTTP allows. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ReadDelaysTest {
@@ -22,7 +23,13 @@ class ReadDelaysTest {
                 .as("a request that is read after the timer has run")
                 .hasSeconds(10);
 
-        seconds.set(14);
+        seconds.set(30);
+        assertThat(delays.tick()).as("a second pause interrupts the backlog").hasSeconds(28);
+
+        LongStream.rangeClosed(31, 40).forEach(second -> {
+            seconds.set(second);
+            delays.tick();
+        });
         assertThat(delays.tick()).isZero();
     }
 }

@@ -29,6 +29,7 @@ public final class SqlStates {
     public static final String UNABLE_TO_CONNECT = "08001";
     static final String CONNECTION_REJECTED = "08004";
     static final String PROTOCOL_VIOLATION = "08P01";
+    static final String UNTRANSLATABLE_CHARACTER = "22P05";
     static final String UNIQUE_VIOLATION = "23505";
     public static final String READ_ONLY_SQL_TRANSACTION = "25006";
     static final String IDLE_IN_TRANSACTION_SESSION_TIMEOUT = "25P03";
@@ -101,6 +102,11 @@ public final class SqlStates {
      */
     public static boolean isDataError(SQLException e) {
         return hasPrefix(e, CLASS_DATA_EXCEPTION, CLASS_INTEGRITY_CONSTRAINT_VIOLATION, CLASS_PROGRAM_LIMIT_EXCEEDED);
+    }
+
+    /** Returns whether a text has a character that the database's encoding lacks. */
+    public static boolean isUntranslatable(SQLException e) {
+        return isAnyOf(e, UNTRANSLATABLE_CHARACTER);
     }
 
     /** Returns whether the statement violated the unique constraint with the given name. */

@@ -10,10 +10,8 @@ import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.parse.InvalidRequestException;
 import io.incumbent.webhook.intake.parse.ResolvedSource;
 import io.incumbent.webhook.intake.parse.SignalParser;
-import io.incumbent.webhook.intake.parse.SourceResolver;
 import io.incumbent.webhook.intake.pipeline.AdmissionLimit.Ticket;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
-import io.incumbent.webhook.intake.rejection.RejectedSignals.Rejection;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -50,13 +48,10 @@ public class IntakePipeline implements Intake {
      */
     private static final int MAX_PENDING_VERIFICATIONS = 512;
 
-    /** A request that is not admitted is authenticated on the event loop, if that costs about as much as reading it. */
-    private static final int MAX_INLINE_AUTHENTICATION_BYTES = 256 * 1024;
-
     private final SignalParser parser;
     private final SignalRouter router;
     private final IntakeMeters meters;
-    private final RejectedSignals rejections;
+    private final OverloadLosses overloadLosses;
     private final AdmissionLimit admission;
     private final BatchQueue<Runnable> parseQueue;
     private final BatchQueue<Runnable> verifyQueue;
@@ -72,7 +67,7 @@ public class IntakePipeline implements Intake {
         this.parser = parser;
         this.router = router;
         this.meters = meters;
-        this.rejections = rejections;
+        this.overloadLosses = new OverloadLosses(parser, rejections);
         this.admission =
                 new AdmissionLimit(config.maxWaiting(), Runtime.getRuntime().maxMemory() / BODY_HEAP_DIVISOR, meters);
         // Platform threads keep making progress even if large bodies occupy all carrier threads of the virtual threads.
@@ -134,16 +129,8 @@ public class IntakePipeline implements Intake {
     }
 
     private void rejectAsOverloaded(IntakeRequest request, ResolvedSource source, Ticket ticket) {
-        if (!source.retries()) {
-            boolean cheap =
-                    !source.isExpensiveToVerify() && request.body().bytes().length <= MAX_INLINE_AUTHENTICATION_BYTES;
-            boolean authenticated =
-                    request.head().authenticated().get() || (cheap && parser.isAuthenticated(request, source));
-            rejections.recordUnretried(
-                    Rejection.OVERLOADED,
-                    SourceResolver.firstName(request.head().sourceNames()),
-                    authenticated);
-        }
+        boolean isSmall = request.body().bytes().length <= MAX_INLINE_PARSE_BYTES;
+        overloadLosses.record(request, source, (isSmall ? verifyQueue : parseQueue)::add);
         ticket.complete(new IntakeResult.Overloaded());
     }
 

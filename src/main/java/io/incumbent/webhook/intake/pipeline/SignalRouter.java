@@ -8,6 +8,7 @@ import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
+import io.incumbent.webhook.intake.SenderConnection;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
 import io.incumbent.webhook.intake.buffer.BufferFlusher;
@@ -17,8 +18,10 @@ import io.incumbent.webhook.intake.pipeline.AdmissionLimit.Ticket;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Rejection;
 import io.incumbent.webhook.intake.resend.RequestKey;
+import io.incumbent.webhook.intake.row.Fingerprint;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalRow;
+import io.incumbent.webhook.intake.source.Resends;
 import io.incumbent.webhook.intake.write.Confirmations;
 import io.incumbent.webhook.intake.write.PendingSignal;
 import io.incumbent.webhook.intake.write.SignalWriter;
@@ -94,16 +97,42 @@ class SignalRouter {
             ticket.complete(new IntakeResult.Rejected(RejectReason.NOT_LEADER));
             return;
         }
+        // Only a sender without a schedule resends after a timeout of its own.
+        if (signal.key().fingerprint().map(Fingerprint::resends).orElse(null)
+                instanceof Resends.Unscheduled(var period)) {
+            var sender = request.sender();
+            sender.afterNextRead().execute(() -> {
+                try {
+                    enqueue(signal, request, source, ticket, abandonedFor(sender, period));
+                } catch (RuntimeException | Error e) {
+                    ticket.fail(e);
+                }
+            });
+        } else {
+            enqueue(signal, request, source, ticket, Duration.ZERO);
+        }
+    }
+
+    /** If a pause does not explain why the request was read too late, it was delayed for an unknown time on its way. */
+    private static Duration abandonedFor(SenderConnection sender, Duration retryPeriod) {
+        if (sender.open().getAsBoolean()) {
+            return Duration.ZERO;
+        }
+        return sender.unreadFor().isPositive() ? sender.unreadFor() : retryPeriod;
+    }
+
+    private void enqueue(
+            NewSignal signal, IntakeRequest request, ResolvedSource source, Ticket ticket, Duration abandonedFor) {
         boolean isBuffered = buffered.covers(signal, source);
         boolean mayBeResend = signal.key().fingerprint().isPresent();
         var row = isBuffered || mayBeResend
                 ? new SignalRow(
                         ids.next(),
                         signal,
-                        new SignalRow.Arrival(ticker.nanos() - ticket.elapsedNanos(), isBuffered, request.unreadFor()))
+                        new SignalRow.Arrival(ticker.nanos() - ticket.elapsedNanos(), isBuffered, abandonedFor))
                 : new SignalRow(ids.next(), signal);
         if (mayBeResend) {
-            var connected = request.connected();
+            var connected = request.sender().open();
             confirmations.track(
                     RequestKey.of(signal),
                     () -> ticket.canSucceed() && connected.getAsBoolean(),

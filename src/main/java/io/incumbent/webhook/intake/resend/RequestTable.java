@@ -32,14 +32,14 @@ public class RequestTable {
     private static final String FILE = "webhook/requests.sql";
     private static final SqlStatement LOCK_BODIES = SqlStatement.load(FILE, "lock_bodies");
     private static final SqlStatement RECORD_NEW_EVENTS = SqlStatement.load(FILE, "record_new_events");
+    private static final SqlStatement SELECT_EARLIER = SqlStatement.load(FILE, "select_earlier");
     private static final SqlStatement RECORD = SqlStatement.load(FILE, "record");
     private static final SqlStatement SELECT_RELATED = SqlStatement.load(FILE, "select_related");
     private static final SqlStatement ASSIGN_SIGNALS = SqlStatement.load(FILE, "assign_signals");
     private static final SqlStatement KEEP_CONTENT = SqlStatement.load(FILE, "keep_content");
     private static final SqlStatement SET_OPEN_UNTIL = SqlStatement.load(FILE, "set_open_until");
     private static final SqlStatement CONFIRM = SqlStatement.load(FILE, "confirm");
-    private static final SqlStatement CONFIRM_UNLESS_MATCHED =
-            SqlStatement.load(FILE, "confirm_unless_matched").expendable();
+    private static final SqlStatement CONFIRM_UNLESS_MATCHED = SqlStatement.load(FILE, "confirm_unless_matched");
 
     /** Bodies share this many locks of each kind, so that a large batch cannot exhaust the lock table. */
     private static final int LOCKS = 64;
@@ -88,7 +88,7 @@ public class RequestTable {
 
     /** @param notFailed the requests that this instance knows not to have failed */
     SqlStatement recordNewEvents(List<SignalRow> rows, Set<RequestKey> notFailed) {
-        var keys = rows.stream().map(row -> RequestKey.of(row.signal())).toList();
+        var keys = RequestKey.of(rows);
         return lock(keys, Lock.REQUESTS)
                 .then(bindKeys(RECORD_NEW_EVENTS, keys)
                         .with("digests", digests(keys))
@@ -100,12 +100,36 @@ public class RequestTable {
                                 notFailed.stream().map(RequestKey::text).toArray(String[]::new)));
     }
 
+    /**
+     * Locks the bodies of all rows, and returns the abandoned ones whose retry may have been read before them. The
+     * result maps the ID of each such row to the signal of that retry.
+     */
+    Map<UUID, UUID> lockAndFindEarlierRetries(Connection connection, List<SignalRow> rows) throws SQLException {
+        var abandoned = rows.stream().filter(SignalRow::isAbandoned).toList();
+        var keys = RequestKey.of(abandoned);
+        var select = SELECT_EARLIER
+                .with("group_name", group)
+                .with("sources", Sql.column(keys, String[]::new, RequestKey::source))
+                .with("digests", digests(keys))
+                .with("arrival_times", SignalColumns.arrivalTimes(abandoned))
+                .with("spans_ms", Sql.column(abandoned, Long[]::new, row -> row.abandonedFor()
+                        .toMillis()));
+        return lock(RequestKey.of(rows), Lock.values())
+                .then(select)
+                .query(
+                        connection,
+                        row -> Map.entry(abandoned.get(row.getInt("n") - 1).id(), row.getObject("signal", UUID.class)))
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
     /** Inserts new requests as unconfirmed. A known request keeps its earliest time of arrival. */
-    void lockAndRecord(Connection connection, List<RequestKey> keys, List<Instant> arrivals) throws SQLException {
+    void lockAndRecord(Connection connection, List<SignalRow> rows) throws SQLException {
+        var keys = RequestKey.of(rows);
         lock(keys, Lock.values())
                 .then(bindKeys(RECORD, keys)
                         .with("digests", digests(keys))
-                        .with("arrival_times", Sql.column(arrivals, String[]::new, Instant::toString)))
+                        .with("arrival_times", SignalColumns.arrivalTimes(rows)))
                 .execute(connection);
     }
 

@@ -2,17 +2,13 @@ package io.incumbent.webhook.intake.resend;
 
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.intake.row.SignalRow;
-import io.incumbent.webhook.intake.source.Resends;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -43,50 +39,46 @@ public class ResendFilter {
      * @param rows requests without a key, with their times of arrival
      */
     public Optional<SqlStatement> recordNewEvents(List<SignalRow> rows) {
-        var keys = keysOf(rows);
+        var keys = RequestKey.of(rows);
         var notFailed = openRequests.notFailed(keys);
         return notFailed.containsAll(keys) ? Optional.of(table.recordNewEvents(rows, notFailed)) : Optional.empty();
     }
 
-    /** Records the requests of a batch. Call {@link #finish} after inserting those that are not duplicates. */
-    public ResendPlan record(Connection connection, List<SignalRow> batch) throws SQLException {
-        var rows = batch.stream().filter(SignalRow::mayBeResend).toList();
-        if (rows.isEmpty()) {
-            return new ResendPlan();
-        }
-        var keys = keysOf(rows);
-        var notFailed = openRequests.notFailed(keys);
-        table.lockAndRecord(
-                connection,
-                keys,
-                rows.stream().map(row -> earliestArrival(row, notFailed)).toList());
-        var incoming = new HashMap<RequestKey, UUID>();
-        rows.forEach(row -> incoming.putIfAbsent(RequestKey.of(row.signal()), row.id()));
-        return plan(connection, keys, incoming);
-    }
-
     /**
-     * While this process was paused, a sender may have given up and retried. A request that has failed must then count
-     * as earlier than that retry. A provider with a schedule does not resend after a timeout.
+     * Records the requests of a batch. Call {@link #finish} after inserting those that are not duplicates.
+     *
+     * <p>If a sender had given up before its request was read, its retry may have been read first. Such a request is
+     * discarded without a record if an equal one precedes it. A retry that is still to come then becomes a signal.
      */
-    private static Instant earliestArrival(SignalRow row, Set<RequestKey> notFailed) {
-        var key = RequestKey.of(row.signal());
-        boolean mayBeRetried = !notFailed.contains(key) && key.fingerprint().resends() instanceof Resends.Unscheduled;
-        return row.arrivedAt().orElseThrow().minus(mayBeRetried ? row.unreadFor() : Duration.ZERO);
+    public ResendPlan record(Connection connection, List<SignalRow> batch) throws SQLException {
+        var keyless = batch.stream().filter(SignalRow::mayBeResend).toList();
+        Map<UUID, UUID> discarded = keyless.stream().anyMatch(SignalRow::isAbandoned)
+                ? table.lockAndFindEarlierRetries(connection, keyless)
+                : Map.of();
+        var plan = new ResendPlan(discarded);
+        var rows =
+                keyless.stream().filter(row -> !discarded.containsKey(row.id())).toList();
+        if (!rows.isEmpty()) {
+            table.lockAndRecord(connection, rows);
+            var incoming = new HashMap<RequestKey, UUID>();
+            rows.forEach(row -> incoming.putIfAbsent(RequestKey.of(row.signal()), row.id()));
+            match(connection, RequestKey.of(rows), incoming, plan);
+        }
+        return plan;
     }
 
     /** Records that the requests have received a success response. Call {@link #finish} afterward. */
     public ResendPlan confirm(Connection connection, List<RequestKey> keys) throws SQLException {
         table.lockAndConfirm(connection, keys);
-        return plan(connection, keys, Map.of());
+        var plan = new ResendPlan(Map.of());
+        match(connection, keys, Map.of(), plan);
+        return plan;
     }
 
-    private ResendPlan plan(Connection connection, List<RequestKey> keys, Map<RequestKey, UUID> incoming)
+    private void match(Connection connection, List<RequestKey> keys, Map<RequestKey, UUID> incoming, ResendPlan plan)
             throws SQLException {
-        var plan = new ResendPlan();
         table.findRelated(connection, keys, openRequests.notFailed(keys), MAX_RELATED_REQUESTS)
                 .forEach((fingerprint, requests) -> plan.add(fingerprint.resends(), requests, incoming));
-        return plan;
     }
 
     /**
@@ -104,9 +96,5 @@ public class ResendFilter {
         var duplicates =
                 batch.stream().filter(row -> plan.originalOf(row).isPresent()).toList();
         table.keepContent(connection, duplicates, row -> plan.originalOf(row).orElseThrow());
-    }
-
-    private static List<RequestKey> keysOf(List<SignalRow> rows) {
-        return rows.stream().map(row -> RequestKey.of(row.signal())).toList();
     }
 }

@@ -36,10 +36,18 @@ public final class ResendPlan {
     private final List<SignalArrival> earlierArrivals = new ArrayList<>();
     private final List<LateSignal> lateSignals = new ArrayList<>();
     private final Map<RequestKey, Optional<Instant>> openUntil = new HashMap<>();
+    private final Map<UUID, UUID> discarded;
+
+    /** @param discarded the signal of each row that is a duplicate without being recorded, by the row's ID */
+    ResendPlan(Map<UUID, UUID> discarded) {
+        this.discarded = discarded;
+    }
 
     /** Returns the signal that an incoming request repeats, or empty if the request must be inserted. */
     public Optional<UUID> originalOf(SignalRow row) {
-        return row.mayBeResend() ? Optional.ofNullable(originals.get(RequestKey.of(row.signal()))) : Optional.empty();
+        return row.mayBeResend()
+                ? Optional.ofNullable(discarded.getOrDefault(row.id(), originals.get(RequestKey.of(row.signal()))))
+                : Optional.empty();
     }
 
     /** Returns the signals whose time of arrival must be moved back to when their event began. */

@@ -64,7 +64,16 @@ public final class KeyText {
         }
         var digest = Sha256.newDigest();
         text.forEachChunk(chunk -> digest.update(hasLoneSurrogate.get() ? codeUnits(chunk) : chunk.getBytes(UTF_8)));
-        return "sha256:" + HexFormat.of().formatHex(digest.digest());
+        return format(digest.digest());
+    }
+
+    /** Returns the hash of a key that the database's encoding cannot represent. */
+    public static String hash(String key) {
+        return format(Sha256.of(key.getBytes(UTF_8)));
+    }
+
+    private static String format(byte[] digest) {
+        return "sha256:" + HexFormat.of().formatHex(digest);
     }
 
     /** Returns the UTF-16 code units. A charset would replace every unpaired surrogate with the same character. */

@@ -80,6 +80,10 @@ public record SignalKey(
         return "sha256:" + HexFormat.of().formatHex(digest);
     }
 
+    public SignalKey hashed() {
+        return new SignalKey(KeyText.hash(text), onBodyMismatch, window, fingerprint);
+    }
+
     public SignalKey withFingerprint(Fingerprint newFingerprint) {
         return new SignalKey(text, onBodyMismatch, window, Optional.of(newFingerprint));
     }

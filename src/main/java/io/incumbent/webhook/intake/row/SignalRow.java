@@ -21,9 +21,10 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
      *
      * @param nanos the time on the monotonic clock
      * @param buffered whether the webhook passes through the outage buffer
-     * @param unreadFor how long the request may have waited in its socket before that time
+     * @param abandonedFor zero, unless the sender had disconnected by that time and may have retried. It is then
+     *     how much earlier the retry may have arrived.
      */
-    public record Arrival(long nanos, boolean buffered, Duration unreadFor) {}
+    public record Arrival(long nanos, boolean buffered, Duration abandonedFor) {}
 
     public SignalRow(UUID id, NewSignal signal) {
         this(id, signal, Optional.empty(), Optional.empty());
@@ -43,7 +44,11 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
     }
 
     public SignalRow withKey(SignalKey key) {
-        return new SignalRow(id, signal.withKey(key), arrival, arrivedAt);
+        return withSignal(signal.withKey(key));
+    }
+
+    public SignalRow withSignal(NewSignal newSignal) {
+        return new SignalRow(id, newSignal, arrival, arrivedAt);
     }
 
     public SignalRow withDatabaseTime(LongFunction<Instant> databaseTime) {
@@ -64,7 +69,11 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
         return signal.key().fingerprint().isPresent();
     }
 
-    public Duration unreadFor() {
-        return arrival.map(Arrival::unreadFor).orElse(Duration.ZERO);
+    public boolean isAbandoned() {
+        return abandonedFor().isPositive();
+    }
+
+    public Duration abandonedFor() {
+        return arrival.map(Arrival::abandonedFor).orElse(Duration.ZERO);
     }
 }

@@ -3,8 +3,16 @@ package io.incumbent.webhook.intake.write;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.row.SignalRow;
 
-/** A signal that is waiting to be stored, with the recipient of the result. */
-public record PendingSignal(SignalRow row, Completion completion) {
+/**
+ * A signal that is waiting to be stored, with the recipient of the result.
+ *
+ * @param adapted whether the signal has been adapted to the {@link DatabaseEncoding}
+ */
+public record PendingSignal(SignalRow row, Completion completion, boolean adapted) {
+
+    public PendingSignal(SignalRow row, Completion completion) {
+        this(row, completion, /* adapted= */ false);
+    }
 
     /** Receives the result of a write. Only the first result counts. */
     public interface Completion {

@@ -74,11 +74,11 @@ class PlainInsert {
                 : Optional.empty();
     }
 
-    /** A body key needs a query first, and so does the {@link RecoveryDelay}. */
+    /** A body key needs a query first, and so do the {@link RecoveryDelay} and an abandoned request. */
     private static boolean isSuitable(SignalRow row) {
         return !row.signal().key().isDerivedFromBody()
                 && !(row.isBuffered() && row.isOrderedByArrival())
-                && row.unreadFor().isZero();
+                && !row.isAbandoned();
     }
 
     private List<SignalRow> withDatabaseTimes(List<SignalRow> batch) throws SQLException {

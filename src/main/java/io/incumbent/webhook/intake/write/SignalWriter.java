@@ -41,7 +41,7 @@ public class SignalWriter {
 
     /**
      * How long a request without a key waits before it is compared with others, if the outcome is in doubt. In that
-     * time, another instance records a success that it has just sent, and this one notices a closed connection.
+     * time, another instance stores a request that it has just read, or records a success that it has just sent.
      */
     private static final Duration SETTLING_TIME = Confirmations.BATCH_INTERVAL.multipliedBy(3);
 
@@ -118,8 +118,7 @@ public class SignalWriter {
                 remaining = completeInserted(batch, result.get());
             }
             if (rows(remaining).stream()
-                    .anyMatch(row -> row.mayBeResend()
-                            && (result.isPresent() || row.unreadFor().isPositive()))) {
+                    .anyMatch(row -> row.mayBeResend() && (result.isPresent() || row.isAbandoned()))) {
                 LockSupport.parkNanos(SETTLING_TIME.toNanos());
             }
             if (!remaining.isEmpty()) {
@@ -260,6 +259,9 @@ public class SignalWriter {
     /** Stores each half separately, to isolate the invalid signal. Returns false if the database was unavailable. */
     private boolean bisect(List<PendingSignal> batch, SQLException error) {
         int size = batch.size();
+        if (size == 1 && SqlStates.isUntranslatable(error) && !batch.getFirst().adapted()) {
+            return storeAdapted(batch.getFirst());
+        }
         if (size == 1) {
             // A primary key violation means that an earlier attempt to store this signal has committed.
             completeAll(
@@ -276,6 +278,18 @@ public class SignalWriter {
         }
         completeAll(secondHalf, new IntakeResult.Unavailable()); // These signals must not overtake the first half.
         return false;
+    }
+
+    private boolean storeAdapted(PendingSignal pending) {
+        var row = pending.row();
+        try {
+            var signal = connections.withConnection(connection -> DatabaseEncoding.adapt(connection, row.signal()));
+            return store(List.of(new PendingSignal(row.withSignal(signal), pending.completion(), /* adapted= */ true)));
+        } catch (PoolExhaustedException | SQLException e) {
+            meters.recordStoreFailure(e);
+            pending.completion().complete(new IntakeResult.Unavailable());
+            return false;
+        }
     }
 
     private void complete(PendingSignal pending, Stored stored, Optional<Term> term) {

@@ -20,6 +20,7 @@ import io.incumbent.webhook.intake.parse.SignalRequests;
 import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import io.incumbent.webhook.signal.SignalBody;
+import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -143,24 +144,27 @@ class BufferedIntakeTest {
                 .collect(Collectors.toMap(parts -> prefix + parts[0], parts -> parts[1]));
     }
 
-    @Test
-    void reportsAuthenticatedWebhookThatIsRefusedUnderOverload() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 500_000})
+    void reportsAuthenticatedWebhookThatIsRefusedUnderOverload(int bytes) throws Exception {
         fixture = fixture(Map.of("outage-buffer", "0s", "max-waiting", "1"));
         var otherWrite = leader.holdAt(Point.BEFORE_FENCE);
         var _ = send("retrying", "other");
         otherWrite.awaitReached();
 
         assertThat(send("retrying", "retried").join()).isEqualTo(new Overloaded());
-        assertThat(send("alerts", "lost").join()).isEqualTo(new Overloaded());
+        assertThat(send("alerts", "x".repeat(bytes)).join()).isEqualTo(new Overloaded());
         otherWrite.release();
 
-        assertThat(dropped()).isEqualTo(Map.of("overloaded", 1));
-        assertThat(fixture.meters
-                        .get("incumbent.signals.lost")
-                        .tag("reason", "overloaded")
-                        .counter()
-                        .count())
-                .isOne();
+        await().untilAsserted(() -> {
+            assertThat(dropped()).isEqualTo(Map.of("overloaded", 1));
+            assertThat(fixture.meters
+                            .find("incumbent.signals.lost")
+                            .tag("reason", "overloaded")
+                            .counters())
+                    .extracting(Counter::count)
+                    .containsExactly(1.0);
+        });
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.incumbent.webhook.intake.IntakeResult.Accepted;
 import io.incumbent.webhook.intake.IntakeResult.Duplicate;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
 import io.incumbent.webhook.intake.IntakeResult.Unavailable;
+import io.incumbent.webhook.intake.SenderConnection;
 import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import io.incumbent.webhook.signal.SignalBody;
 import io.vertx.core.json.JsonObject;
@@ -29,6 +30,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the recognition of retries from a custom sender that has no idempotency key and no schedule. */
 @NeedsServers
@@ -102,16 +105,42 @@ class RetriedRequestsTest {
         assertThat(send(group.a, request("on"))).isInstanceOf(Duplicate.class);
     }
 
-    @Test
-    void abandonedRequestThatIsReadAfterPauseMatchesItsEarlierRetry() {
+    /** Without a pause, the request was delayed on its way. */
+    @ParameterizedTest
+    @CsvSource({"0, 290, 1", "0, 301, 2", "60, 50, 1", "60, 61, 2", "900, 5, 1", "900, 890, 1"})
+    void abandonedRequestMatchesItsEarlierRetry(int pauseSeconds, int secondsSinceRetry, int signals) {
         send(group.b, request("on"));
         group.recover("b");
+        group.advance(secondsSinceRetry);
 
-        fail(group.a, request("on", "", "", Duration.ofMinutes(1), () -> false));
-        assertThat(group.queue()).containsExactly("on");
+        fail(group.a, request("on", "", "", Duration.ofSeconds(pauseSeconds), () -> false));
 
-        send(group.a, request("on", "", "", Duration.ofMinutes(1), () -> true));
+        assertThat(group.queue()).hasSize(signals);
+    }
+
+    @Test
+    void abandonedRequestThatIsDiscardedAccountsForNothing() {
+        send(group.a, request("on"));
+        fail(group.a, request("on", "", "", Duration.ZERO, () -> false));
+
+        assertThat(send(group.a, request("on"))).isInstanceOf(Accepted.class);
         assertThat(group.queue()).containsExactly("on", "on");
+    }
+
+    @Test
+    void promotionOfSynchronousReplicaCannotUndoConfirmation() {
+        group.leader.execute(
+                "CREATE TABLE seen (how text)",
+                "CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS"
+                        + " 'BEGIN INSERT INTO seen VALUES (current_setting(''synchronous_commit''));"
+                        + " RETURN NULL; END'",
+                "CREATE CONSTRAINT TRIGGER at_commit AFTER UPDATE OF confirmed ON signal_requests INITIALLY DEFERRED"
+                        + " FOR EACH ROW EXECUTE FUNCTION see()");
+
+        send(group.a, request("on"));
+        group.recover("a");
+
+        assertThat(group.leader.rows("SELECT how FROM seen")).containsExactly("on");
     }
 
     @Test
@@ -282,6 +311,7 @@ class RetriedRequestsTest {
                 Optional.empty(),
                 () -> List.of(Map.entry("X-Name", name)));
         var body = JsonObject.of("device", "X", "action", action).encode().getBytes(UTF_8);
-        return new IntakeRequest(head, new SignalBody(body), unreadFor, connected, new CompletableFuture<>());
+        var sender = new SenderConnection(unreadFor, connected, Runnable::run);
+        return new IntakeRequest(head, new SignalBody(body), sender, new CompletableFuture<>());
     }
 }
