@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests requests without a key that an instance reads only after their senders have given up and retried elsewhere. */
 @Timeout(180)
+@Extended
 @NeedsProcesses
 class AbandonedRequestsTest {
 

@@ -24,7 +24,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -34,7 +33,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -155,8 +153,10 @@ class IntakeRoute {
 
     private void store(RoutingContext context, IntakeRequest.Head head, SignalBody body, ResolvedSource source) {
         var response = context.response();
+        var channel = ((ConnectionBase) context.request().connection()).channel();
+        // The response learns of a closed channel only later, and the channel outlives a canceled HTTP/2 stream.
         var sender = new SenderConnection(
-                readDelays.tick(), () -> !response.closed(), task -> runAfterNextRead(context.request(), task));
+                readDelays::tick, () -> channel.isOpen() && !response.closed(), new AfterNextRead(channel));
         var request = new IntakeRequest(head, body, sender, new CompletableFuture<>());
         var eventLoop = context.vertx().getOrCreateContext();
         var _ = intake.submit(request, source)
@@ -168,18 +168,6 @@ class IntakeRoute {
                         respond(context, request, source, result);
                     }
                 }));
-    }
-
-    /**
-     * An event loop alternates between reading from its connections and running tasks. It looks for scheduled tasks
-     * only once in each turn, so a task that one of them schedules runs after the next reads.
-     */
-    private static void runAfterNextRead(HttpServerRequest request, Runnable task) {
-        var loop = ((ConnectionBase) request.connection()).channel().eventLoop();
-        Runnable scheduleAgain = () -> {
-            var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
-        };
-        var _ = loop.schedule(scheduleAgain, 0, TimeUnit.NANOSECONDS);
     }
 
     /** Returns the source name in the path, or else those in the query string. */

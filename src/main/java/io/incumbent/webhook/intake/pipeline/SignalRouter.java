@@ -118,7 +118,8 @@ class SignalRouter {
         if (sender.open().getAsBoolean()) {
             return Duration.ZERO;
         }
-        return sender.unreadFor().isPositive() ? sender.unreadFor() : retryPeriod;
+        var unreadFor = sender.unreadFor().get();
+        return unreadFor.isPositive() ? unreadFor : retryPeriod;
     }
 
     private void enqueue(

@@ -311,7 +311,7 @@ class RetriedRequestsTest {
                 Optional.empty(),
                 () -> List.of(Map.entry("X-Name", name)));
         var body = JsonObject.of("device", "X", "action", action).encode().getBytes(UTF_8);
-        var sender = new SenderConnection(unreadFor, connected, Runnable::run);
+        var sender = new SenderConnection(() -> unreadFor, connected, Runnable::run);
         return new IntakeRequest(head, new SignalBody(body), sender, new CompletableFuture<>());
     }
 }
