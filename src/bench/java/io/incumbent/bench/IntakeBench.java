@@ -1,6 +1,7 @@
 package io.incumbent.bench;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +33,10 @@ public final class IntakeBench {
     private static final int SENDERS = 32;
     private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
+    private static final int WARM_UP_SECONDS = 10;
+
     /** Long enough for C2 compilation to finish, which would otherwise dominate CPU usage. */
-    private static final int WARM_UP_SECONDS = 55;
+    private static final int C2_WARM_UP_SECONDS = 55;
 
     private static final byte[] SECRET = "bench-secret-of-thirty-two-bytes".getBytes(US_ASCII);
 
@@ -81,17 +85,22 @@ public final class IntakeBench {
 
     public static void main(String[] arguments) throws Exception {
         int seconds = Integer.getInteger("seconds", 4);
-        var programs = selectPrograms();
         try (var postgres = PostgresServer.startDurable();
                 var redis = RedisServer.start();
                 var processes = ProcessGroup.named("incumbent-bench").open()) {
             var bench = new IntakeBench(postgres, redis, processes, seconds);
-            var pgbench = new Pgbench(postgres.migratedDatabase());
             System.out.println(bench.describeSetup());
+            var otherBinary = System.getProperty("other.binary");
+            if (otherBinary != null) {
+                var binary = requireNonNull(System.getProperty("incumbent.binary"), "OTHER_BINARY requires BINARY.");
+                bench.compareBinaries(binary, otherBinary);
+                return;
+            }
+            var pgbench = new Pgbench(postgres.migratedDatabase());
             System.out.printf(
                     "%-30s %9s %9s %6s | %7s %7s %7s %7s%n",
                     "", "pgbench/s", "signals/s", "ratio", "p50 ms", "p99", "p99.9", "max");
-            for (var program : programs.entrySet()) {
+            for (var program : selectPrograms().entrySet()) {
                 bench.measure(program.getKey(), program.getValue(), Optional.empty(), pgbench);
                 bench.measure(
                         program.getKey() + ", signed",
@@ -102,22 +111,18 @@ public final class IntakeBench {
         }
     }
 
-    /** Returns the commands to measure, by name. When two native binaries are compared, the JVM is left out. */
+    /** Returns the commands to measure, by name. */
     private static Map<String, List<String>> selectPrograms() {
         var programs = new LinkedHashMap<String, List<String>>();
-        var otherBinary = Optional.ofNullable(System.getProperty("other.binary"));
-        if (otherBinary.isEmpty()) {
-            var jar = System.getProperty("incumbent.jar");
-            programs.put("JVM", BenchInstance.jvmCommand(jar));
-            programs.put("JVM, C1 only", BenchInstance.jvmCommand(jar, C1_ONLY));
-        }
+        var jar = System.getProperty("incumbent.jar");
+        programs.put("JVM", BenchInstance.jvmCommand(jar));
+        programs.put("JVM, C1 only", BenchInstance.jvmCommand(jar, C1_ONLY));
         Optional.ofNullable(System.getProperty("other.jar")).ifPresent(other -> {
             programs.put("other JVM, C1 only", BenchInstance.jvmCommand(other, C1_ONLY));
             programs.put("other JVM", BenchInstance.jvmCommand(other));
         });
         Optional.ofNullable(System.getProperty("incumbent.binary"))
                 .ifPresent(binary -> programs.put("native", List.of(binary)));
-        otherBinary.ifPresent(binary -> programs.put("other native", List.of(binary)));
         return programs;
     }
 
@@ -128,7 +133,8 @@ public final class IntakeBench {
         try (var instance = BenchInstance.start(processes, environment(url, signer.isPresent()), program)) {
             var load = new SignalLoad(instance.port(), signer);
             boolean usesC2 = name.contains("JVM") && !program.contains(C1_ONLY);
-            long accepted = load.run(SENDERS, usesC2 ? WARM_UP_SECONDS : 10).accepted();
+            long accepted = load.run(SENDERS, usesC2 ? C2_WARM_UP_SECONDS : WARM_UP_SECONDS)
+                    .accepted();
             var rounds = new ArrayList<Round>();
             double rateBefore = pgbench.run(seconds);
             for (int i = 0; i < ROUNDS; i++) {
@@ -151,6 +157,7 @@ public final class IntakeBench {
                 for (var kind : EnumSet.complementOf(EnumSet.of(SignalLoad.Kind.KEY))) {
                     accepted += compare(
                             load,
+                            "with a key",
                             new SignalLoad(instance.port(), signer, kind),
                             kind.description,
                             () -> CpuTime.sample(instance.process(), server));
@@ -163,18 +170,39 @@ public final class IntakeBench {
         }
     }
 
-    /** Alternates between senders with a key and the other senders, and returns the number of accepted signals. */
-    private long compare(SignalLoad keyed, SignalLoad other, String description, Callable<CpuTime> cpu)
+    /** Runs both binaries at once and alternates between them, so that changes in the machine's speed affect both. */
+    private void compareBinaries(String binary, String otherBinary) throws Exception {
+        var url = postgres.newDatabase();
+        var server = CpuTime.findPostmaster(url);
+        var otherEnvironment = new HashMap<>(environment(postgres.newDatabase(), /* signed= */ false));
+        otherEnvironment.put("INCUMBENT_GROUP", "other");
+        try (var instance = BenchInstance.start(processes, environment(url, /* signed= */ false), List.of(binary));
+                var other = BenchInstance.start(processes, otherEnvironment, List.of(otherBinary))) {
+            for (var kind : SignalLoad.Kind.values()) {
+                var baseline = new SignalLoad(other.port(), Optional.empty(), kind);
+                baseline.run(SENDERS, WARM_UP_SECONDS);
+                compare(
+                        baseline,
+                        "of the other binary",
+                        new SignalLoad(instance.port(), Optional.empty(), kind),
+                        kind.description,
+                        () -> CpuTime.sample(instance.process(), server));
+            }
+        }
+    }
+
+    /** Alternates between two loads, and returns the number of accepted signals. */
+    private long compare(SignalLoad baseline, String baselineName, SignalLoad other, String name, Callable<CpuTime> cpu)
             throws Exception {
-        long accepted = other.run(SENDERS, 10).accepted();
+        long accepted = other.run(SENDERS, WARM_UP_SECONDS).accepted();
         var rounds = new ArrayList<Round>();
-        var before = keyed.run(SENDERS, seconds);
+        var before = baseline.run(SENDERS, seconds);
         accepted += before.accepted();
         for (int i = 0; i < ROUNDS; i++) {
             var cpuBefore = cpu.call();
             var result = other.run(SENDERS, seconds);
             var cpuTime = cpu.call().since(cpuBefore);
-            var after = keyed.run(SENDERS, seconds);
+            var after = baseline.run(SENDERS, seconds);
             rounds.add(new Round(
                     result, (before.perSecond() + after.perSecond()) / 2, cpuTime.formatPerSignal(result.accepted())));
             accepted += result.accepted() + after.accepted();
@@ -183,8 +211,8 @@ public final class IntakeBench {
         rounds.sort(Comparator.comparingDouble(Round::ratio));
         var median = rounds.get(ROUNDS / 2);
         System.out.printf(
-                "  %s: %.0f/s, %.2fx the rate with a key (%.0f/s)%n    %s%n",
-                description, median.result().perSecond(), median.ratio(), median.baseline(), median.cpuTime());
+                "  %s: %.0f/s, %.2fx the rate %s (%.0f/s)%n    %s%n",
+                name, median.result().perSecond(), median.ratio(), baselineName, median.baseline(), median.cpuTime());
         return accepted;
     }
 
