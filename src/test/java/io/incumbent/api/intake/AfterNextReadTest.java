@@ -15,38 +15,35 @@ import java.net.ServerSocket;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class AfterNextReadTest {
 
     @Test
     void seesDisconnectEvenIfOtherTasksArriveWheneverTheLoopIsAboutToWait() throws Exception {
-        var interrupted = new AtomicReference<Channel>();
+        var open = new CompletableFuture<Boolean>();
+        var reading = new CompletableFuture<Channel>();
         SelectStrategy strategy = (selectNow, hasTasks) -> {
             if (hasTasks) {
                 return selectNow.get();
             }
-            if (interrupted.get() instanceof Channel channel) {
-                channel.eventLoop().execute(() -> {});
+            if (reading.isDone() && !open.isDone()) {
+                reading.join().eventLoop().execute(() -> {});
             }
             return SelectStrategy.SELECT;
         };
-        var open = new CompletableFuture<Boolean>();
         var handler = new SimpleChannelInboundHandler<Object>() {
             @Override
             protected void channelRead0(ChannelHandlerContext context, Object request) {
                 var channel = context.channel();
-                interrupted.set(channel);
-                new AfterNextRead(channel).execute(() -> {
-                    interrupted.set(null);
-                    open.complete(channel.isOpen());
-                });
+                reading.complete(channel);
+                new AfterNextRead(channel).execute(() -> open.complete(channel.isOpen()));
             }
         };
-        var loops = new NioEventLoopGroup(1, (Executor) null, SelectorProvider.provider(), () -> strategy);
+        var loops =
+                new NioEventLoopGroup(1, Executors.defaultThreadFactory(), SelectorProvider.provider(), () -> strategy);
         try (var sender = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var channel = new Bootstrap()
                     .group(loops)
