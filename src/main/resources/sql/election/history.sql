@@ -201,7 +201,8 @@ SELECT group_name FROM leadership WHERE released_at IS NULL AND expires_at > sta
 -- none, the gaps of the first term that it saw and of the preceding term are updated instead.
 --
 -- If a gap follows a release, only the new leader may overwrite the release reason, because an outage seen by another
--- instance may be unrelated. An instance that missed the start of a long gap cannot set the cause either.
+-- instance may be unrelated. The gap must also be longer than a normal takeover, because an instance regards a store as
+-- unavailable until its next call succeeds. An instance that missed the start of a long gap cannot set the cause.
 WITH outage AS MATERIALIZED (
     SELECT clock_timestamp() - :since_start_ms * interval '1 ms' AS began_at,
            clock_timestamp() - :since_end_ms * interval '1 ms' AS ended_at),
@@ -214,7 +215,8 @@ UPDATE leadership_gap g SET cause = :cause, cause_detail = nullif(:detail, ''), 
  WHERE g.group_name = :group_name AND g.term IN (SELECT term FROM terms) AND g.seen_by IS NULL
    AND g.ended_at >= o.began_at AND g.began_at <= o.ended_at
    AND o.began_at - g.began_at < greatest(interval '30 s', (g.ended_at - g.began_at) / 2)
-   AND (g.cause IN ('expired', 'not_running') OR :ended_here AND g.ended_by = :term_after);
+   AND (g.cause IN ('expired', 'not_running')
+        OR :ended_here AND g.ended_by = :term_after AND g.ended_at - g.began_at > :takeover_ms * interval '1 ms');
 
 -- name: delete_terms
 -- Deletes old terms together with their gaps and operator commands. A term that has not ended is kept regardless of its

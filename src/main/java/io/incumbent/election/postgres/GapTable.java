@@ -1,5 +1,6 @@
 package io.incumbent.election.postgres;
 
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.TermStore.GapCause;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -28,6 +29,7 @@ record GapTable(InstanceIdentity identity) {
                 .with("cause", cause.code())
                 .with("detail", cause.detail().orElse(""))
                 .with("ended_here", cause.endedByThisInstance())
+                .with("takeover_ms", Timing.TAKEOVER_ALLOWANCE)
                 .with("since_start_ms", cause.timeSinceStart())
                 .with("since_end_ms", cause.timeSinceEnd())
                 .execute(connection);

@@ -188,6 +188,19 @@ class GapTableTest {
         assertThat(recordCause("b", cause("redis_unreachable", 1, 2, true))).isEqualTo(1);
     }
 
+    /** After a few timeouts, an instance regards a store as unavailable until its next write, which may be a claim. */
+    @Test
+    void promptTakeoverKeepsReleaseReason() throws SQLException {
+        a.claimOrFail(1);
+        a.release(1, EndReason.DETACHED);
+        b.claimOrFail(1);
+        store.execute("UPDATE leadership_gap SET began_at = ended_at - interval '210 ms'");
+
+        recordCause("b", cause("database_unreachable", 1, 2, true));
+
+        assertThat(store.rows(SELECT_GAPS)).containsExactly("1 2 a detached");
+    }
+
     @Test
     void ignoresOutageOutsideGap() throws SQLException {
         a.claimOrFail(1);
