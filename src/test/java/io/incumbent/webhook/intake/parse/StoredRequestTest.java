@@ -3,8 +3,11 @@ package io.incumbent.webhook.intake.parse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.intake.IntakeRequest;
+import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.signal.SignalBody;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +76,20 @@ class StoredRequestTest {
         var signal = SignalRequests.parseValid(parser, request(List.of("s"), true, "key=" + SECRET, values));
 
         assertThat(signal.headers().orElseThrow().values()).containsOnlyKeys("X-Gitlab-Event");
+    }
+
+    @Test
+    void wildcardsStoreNoSharedToken() {
+        var token = "a-bearer-token-of-this-test";
+        var shared = Map.of("incumbent.signals.authentication", "bearer", "incumbent.signals.bearer-tokens", token);
+        var source = SourceRequests.source("scheme=none; headers=X-*");
+        var parser = new TestParser(
+                TestConfig.of(SignalsConfig.class, shared), Map.of("s", source), false, InstantSource.system());
+        var request = SourceRequests.request("s", "{}", "X-Event", "push", "X-Original-Authorization", token);
+
+        var signal = SignalRequests.parseValid(parser, request);
+
+        assertThat(signal.headers().orElseThrow().values()).containsOnlyKeys("X-Event");
     }
 
     @Test

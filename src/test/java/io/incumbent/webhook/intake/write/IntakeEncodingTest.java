@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests webhooks with characters that the encoding of the database lacks. */
 @NeedsServers
 class IntakeEncodingTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"LATIN1", "EUC_JP"})
-    void hashesOnlyTheKeysThatCannotBeStored(String encoding) throws Exception {
+    @CsvSource({"LATIN1, true", "EUC_JP, false"})
+    void replacesOnlyTheValuesThatCannotBeStored(String encoding, boolean canStoreFraction) throws Exception {
         try (var leader = FencedTestLeadership.at(PostgresServer.shared().migratedDatabase(encoding), "a")) {
             leader.acquireLeadership();
             var fixture = IntakeFixture.ofSources(
@@ -53,7 +53,7 @@ class IntakeEncodingTest {
                             + " JOIN deliveries ON signal = id ORDER BY arrival"))
                     .containsExactly("1 " + hash, hash + " é");
             assertThat(leader.rows("SELECT headers FROM signals"))
-                    .allMatch(headers -> headers.startsWith("X-Plain: a\n"));
+                    .containsOnly("X-Plain: a\n" + (canStoreFraction ? "X-Other: ½\n" : ""));
         }
     }
 
