@@ -9,13 +9,11 @@ import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
-import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.platform.database.sql.TransactionLimits;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.IntakeResult;
-import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
@@ -55,6 +53,7 @@ public class SignalWriter {
     private final Ticker ticker;
     private final SignalsConfig signalsConfig;
     private final FenceTimeout fenceTimeout;
+    private final WriteFailures failures;
 
     SignalWriter(
             Leadership leadership,
@@ -77,6 +76,7 @@ public class SignalWriter {
         this.ticker = ticker;
         this.signalsConfig = signalsConfig;
         this.fenceTimeout = fenceTimeout;
+        this.failures = new WriteFailures(connections, meters, this::store);
     }
 
     /**
@@ -126,7 +126,7 @@ public class SignalWriter {
             }
             return true;
         } catch (FenceException | PoolExhaustedException | SQLException e) {
-            return handleFailure(remaining, e);
+            return failures.handle(remaining, e);
         }
     }
 
@@ -240,58 +240,6 @@ public class SignalWriter {
         return stored;
     }
 
-    /**
-     * Bisects the batch if PostgreSQL certainly rejected its data. After any other failure, responds that the database
-     * is unavailable and returns false, although a commit whose outcome is unknown may have stored the signals.
-     */
-    private boolean handleFailure(List<PendingSignal> batch, Exception error) {
-        var cause = error instanceof FenceException ? error.getCause() : error;
-        if (cause instanceof SQLException sqlException
-                && SqlStates.isDataError(sqlException)
-                && !(error instanceof FenceException.OutcomeUnknown)) {
-            return bisect(batch, sqlException);
-        }
-        meters.recordStoreFailure(error);
-        completeAll(batch, new IntakeResult.Unavailable());
-        return false;
-    }
-
-    /** Stores each half separately, to isolate the invalid signal. Returns false if the database was unavailable. */
-    private boolean bisect(List<PendingSignal> batch, SQLException error) {
-        int size = batch.size();
-        if (size == 1 && SqlStates.isUntranslatable(error) && !batch.getFirst().adapted()) {
-            return storeAdapted(batch.getFirst());
-        }
-        if (size == 1) {
-            // A primary key violation means that an earlier attempt to store this signal has committed.
-            completeAll(
-                    batch,
-                    SqlStates.isUniqueViolation(error, "signals_pk")
-                            ? new IntakeResult.Accepted(batch.getFirst().row().id(), Optional.empty())
-                            : new InvalidRequest.Malformed("The database rejected a value in this signal (SQLSTATE "
-                                    + error.getSQLState() + ")."));
-            return true;
-        }
-        var secondHalf = batch.subList(size / 2, size);
-        if (store(batch.subList(0, size / 2))) {
-            return store(secondHalf);
-        }
-        completeAll(secondHalf, new IntakeResult.Unavailable()); // These signals must not overtake the first half.
-        return false;
-    }
-
-    private boolean storeAdapted(PendingSignal pending) {
-        var row = pending.row();
-        try {
-            var signal = connections.withConnection(connection -> DatabaseEncoding.adapt(connection, row.signal()));
-            return store(List.of(new PendingSignal(row.withSignal(signal), pending.completion(), /* adapted= */ true)));
-        } catch (PoolExhaustedException | SQLException e) {
-            meters.recordStoreFailure(e);
-            pending.completion().complete(new IntakeResult.Unavailable());
-            return false;
-        }
-    }
-
     private void complete(PendingSignal pending, Stored stored, Optional<Term> term) {
         pending.completion().complete(results.resolve(pending.row().signal(), stored, term));
     }
@@ -301,9 +249,5 @@ public class SignalWriter {
         if (anyDue) {
             wakeup.notifySignalsDue();
         }
-    }
-
-    private static void completeAll(List<PendingSignal> batch, IntakeResult result) {
-        batch.forEach(pending -> pending.completion().complete(result));
     }
 }
