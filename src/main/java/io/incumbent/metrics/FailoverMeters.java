@@ -45,7 +45,7 @@ class FailoverMeters {
     /** Adds or removes the series of the store error, whose labels depend on the error. */
     void update() {
         var rows = new ArrayList<MultiGauge.Row<?>>();
-        var error = advertisement.storeError();
+        var error = advertisement.eligibility().current().storeError();
         if (error.isPresent() && leadership.term().isEmpty()) {
             var labels =
                     Tags.of("store", error.get().store(), "code", error.get().code());

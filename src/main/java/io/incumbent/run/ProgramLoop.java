@@ -2,6 +2,7 @@ package io.incumbent.run;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
+import io.incumbent.election.ProgramFailover;
 import io.incumbent.election.WorkState;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
@@ -46,6 +47,7 @@ public final class ProgramLoop {
 
     private final ProgramOptions options;
     private final Leadership leadership;
+    private final ProgramFailover failover;
     private final LeadershipEvents notifier;
     private final ProgramRecords records;
     private final Ticker ticker;
@@ -77,6 +79,7 @@ public final class ProgramLoop {
             ProgramOptions options,
             ProgramPolicy policy,
             Leadership leadership,
+            ProgramFailover failover,
             LeadershipEvents notifier,
             ProgramRecords records,
             Ticker ticker,
@@ -85,6 +88,7 @@ public final class ProgramLoop {
             ProgramRunner runner) {
         this.options = options;
         this.leadership = leadership;
+        this.failover = failover;
         this.notifier = notifier;
         this.records = records;
         this.ticker = ticker;
@@ -187,7 +191,8 @@ public final class ProgramLoop {
         }
         apply(observeLeadership());
         if (state.phase() instanceof ProgramState.Failed) {
-            ProgramEvent.NoSuccessor.of(records.work(), leadership.state()).ifPresent(this::apply);
+            ProgramEvent.NoSuccessor.of(records.work(), leadership.state(), failover)
+                    .ifPresent(this::apply);
         }
         if (state.isWaiting()) {
             runner.prepare();

@@ -6,6 +6,7 @@ import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.ProgramExitListener;
+import io.incumbent.election.ProgramFailover;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -41,6 +42,7 @@ public class ProgramService {
     ProgramService(
             Optional<ProgramOptions> program,
             Leadership leadership,
+            ProgramFailover failover,
             WorkMonitor work,
             ProgramExitListener exitListener,
             LeadershipEvents notifier,
@@ -97,6 +99,7 @@ public class ProgramService {
                 options,
                 policy,
                 leadership,
+                failover,
                 notifier,
                 new ProgramRecords(work, runs, election.outageLimit()),
                 ticker,

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.cli.TestCli;
 import io.incumbent.election.LeadershipState;
+import io.incumbent.election.ProgramFailover;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.TestLeadership;
@@ -13,6 +14,7 @@ import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Poll.ActiveCommands;
 import io.incumbent.election.store.Poll.Peers;
+import io.incumbent.election.store.Unused;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
@@ -88,6 +90,7 @@ class ProgramLoopTest {
                 options,
                 policy,
                 leadership,
+                Unused.of(ProgramFailover.class),
                 notifier,
                 new ProgramRecords(eligibility.work(), Optional.empty(), Duration.ZERO),
                 ticker,

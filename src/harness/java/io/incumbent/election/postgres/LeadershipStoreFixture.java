@@ -179,7 +179,13 @@ public final class LeadershipStoreFixture {
             this.identity = identity;
             this.instanceTable = new InstanceTable(identity, timing(ttl), staleAfter, () -> 27, advertisement);
             this.leadershipTable = new LeadershipTable(
-                    identity, instanceTable, timing(ttl), LeaseStoreType.REDIS, CLAIM_TIMEOUT, new SecureRandom());
+                    identity,
+                    instanceTable,
+                    eligibility.work(),
+                    timing(ttl),
+                    LeaseStoreType.REDIS,
+                    CLAIM_TIMEOUT,
+                    new SecureRandom());
         }
 
         public Bid bid(long number) {

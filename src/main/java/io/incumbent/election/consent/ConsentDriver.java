@@ -1,6 +1,8 @@
 package io.incumbent.election.consent;
 
 import io.incumbent.election.Bid;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.loop.NotificationSubscription;
 import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.ConsentReply;
 import io.incumbent.election.protocol.Event;
@@ -14,7 +16,6 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * Runs the {@link ConsentMachine} after each step of the election. Both run on the election thread, so no bid can start
@@ -27,8 +28,9 @@ public final class ConsentDriver implements TransitionListener {
     private final ConsentMachine machine;
     private final ConsentCalls calls;
     private final RideThroughOutlook outlook;
-    private final BooleanSupplier canTakeOver;
-    private final BooleanSupplier missesNotifications;
+    private final Eligibility eligibility;
+    private final NotificationSubscription subscription;
+    private final boolean ridesThrough;
 
     private volatile ConsentState state;
     private Optional<Deadline> wakeAt = Optional.empty();
@@ -43,18 +45,20 @@ public final class ConsentDriver implements TransitionListener {
             Ticker ticker,
             ConsentCalls calls,
             RideThroughOutlook outlook,
-            BooleanSupplier canTakeOver,
-            BooleanSupplier missesNotifications) {
+            Eligibility eligibility,
+            NotificationSubscription subscription) {
         this.machine = new ConsentMachine(timing);
         this.calls = calls;
         this.outlook = outlook;
-        this.canTakeOver = canTakeOver;
-        this.missesNotifications = missesNotifications;
+        this.eligibility = eligibility;
+        this.subscription = subscription;
+        this.ridesThrough = timing.ridesThroughDatabaseOutage();
         this.state = ConsentState.initial(ticker.nanos());
     }
 
     /** Returns false while this instance has promised not to bid. */
-    public boolean mayBid() {
+    @Override
+    public boolean allowsBid(long now) {
         return state.promisedUntil().isEmpty();
     }
 
@@ -81,11 +85,12 @@ public final class ConsentDriver implements TransitionListener {
             return; // The clients of the stores may already be closed.
         }
         if (before instanceof Role.Standby && role instanceof Role.Bidding) {
-            bidWithheld = !mayBid();
+            bidWithheld = !allowsBid(now);
         }
         // A replaced leader may still be in the leader role. It cannot take over until it has stepped down.
-        boolean couldLead = canTakeOver.getAsBoolean() && !(role instanceof Role.Leader);
-        var context = new ConsentMachine.Context(role, couldLead, missesNotifications.getAsBoolean(), now);
+        boolean couldLead = eligibility.current().mayFailOver() && !(role instanceof Role.Leader);
+        boolean missesRequests = ridesThrough && subscription.isDisconnected();
+        var context = new ConsentMachine.Context(role, couldLead, missesRequests, now);
         var result = machine.next(state, event, context);
         var reply = result.state().reply();
         boolean replyChanged = !reply.equals(state.reply());
@@ -107,7 +112,7 @@ public final class ConsentDriver implements TransitionListener {
             // Despite its name, Reserved is the response to every probe that finds the lease free.
             leaseIsFree = responded.response() instanceof LeaseResponse.Reserved;
         }
-        if (bidWithheld && leaseIsFree && mayBid() && role instanceof Role.Standby) {
+        if (bidWithheld && leaseIsFree && state.promisedUntil().isEmpty() && role instanceof Role.Standby) {
             bidWithheld = false;
             calls.inbox().accept(new Event.PromiseEnded());
         }

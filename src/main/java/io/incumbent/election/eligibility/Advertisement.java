@@ -1,16 +1,11 @@
 package io.incumbent.election.eligibility;
 
 import io.incumbent.election.store.Rank;
-import io.incumbent.election.store.StoreCalls.Target;
-import io.incumbent.election.store.StoreError;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What this instance publishes to the others through its row in PostgreSQL. {@link #storeError} is written only by the
- * periodic {@code PollQuery}, and the remaining values by the other writes to the row. This class is thread-safe.
+ * What this instance publishes to the others through its row in PostgreSQL. This class is thread-safe.
  */
 public final class Advertisement {
 
@@ -20,8 +15,6 @@ public final class Advertisement {
     private final AtomicLong changes = new AtomicLong();
     private volatile Optional<String> handoverMessage = Optional.empty();
     private volatile RideThroughReport rideThrough = RideThroughReport.WITHOUT_REDIS;
-
-    private final Map<Target, StoreError> storeErrors = new EnumMap<>(Target.class);
 
     public Advertisement(Eligibility eligibility, int priority, Optional<String> address) {
         this.eligibility = eligibility;
@@ -34,7 +27,7 @@ public final class Advertisement {
     }
 
     public String candidacy() {
-        return eligibility.candidacy();
+        return eligibility.current().code();
     }
 
     public int priority() {
@@ -76,15 +69,6 @@ public final class Advertisement {
         if (changed && urgent) {
             changes.incrementAndGet();
         }
-    }
-
-    /** Returns why this instance may be unable to take over. It affects only the status and the metrics. */
-    public synchronized Optional<StoreError> storeError() {
-        return storeErrors.values().stream().findFirst();
-    }
-
-    public synchronized void setStoreError(Target checked, Optional<StoreError> error) {
-        storeErrors.compute(checked, (_, _) -> error.orElse(null));
     }
 
     /** Returns a number that increases whenever the row has to be written again. */

@@ -1,9 +1,11 @@
 package io.incumbent.election.eligibility;
 
-import io.incumbent.election.eligibility.Ineligibility.ByOperator;
 import io.incumbent.election.eligibility.Ineligibility.ForElection;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Poll.ActiveCommands.Pause;
+import io.incumbent.election.store.StoreCalls.Target;
+import io.incumbent.election.store.StoreError;
 import io.incumbent.election.work.FailureBackoff;
 import io.incumbent.election.work.WorkEvent;
 import io.incumbent.election.work.WorkTracker;
@@ -12,14 +14,13 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
- * Decides whether this instance may bid, and whether a leader may hand over to it. The second question is the stricter
- * one, because a handover ends the term of a leader that could have continued. Every {@link Ineligibility} therefore
- * prevents a handover to this instance, but only those that are {@link ForElection} prevent a bid.
+ * Owns the {@link Candidacy} of this instance. Each component reports the facts that it detects, and draws no
+ * conclusion of its own about whether this instance can take over.
  *
  * <p>Past failures of the work, which programs, sessions and health checks report to {@link #work}, only rank this
  * instance last. The health check of an application can also make it ineligible: for election while the application is
@@ -28,9 +29,6 @@ import java.util.function.Predicate;
  * <p>This class is thread-safe.
  */
 public final class Eligibility {
-
-    /** The value of the {@code candidacy} column for an instance that may take over. */
-    public static final String STANDING = "standing";
 
     /** What a reason comes from. Each source reports at most one reason, and earlier sources take precedence. */
     public enum Source {
@@ -49,6 +47,9 @@ public final class Eligibility {
     private final WorkTracker work;
     private volatile Map<Source, Ineligibility> reasons = Map.of();
     private volatile boolean awaitingSuccessor;
+    private volatile Optional<Pause> pause = Optional.empty();
+    private volatile boolean defersToOtherDatabase;
+    private final Map<Target, StoreError> storeErrors = new ConcurrentSkipListMap<>();
     private final AtomicLong version = new AtomicLong();
 
     /**
@@ -88,18 +89,15 @@ public final class Eligibility {
                 backoff.preventsHandover(renewInterval) ? Optional.of(new Ineligibility.Backoff()) : Optional.empty());
     }
 
-    /** Returns why this instance may not bid, or empty if it may. */
-    public Optional<ForElection> forElection() {
-        return first(ForElection.class, reason -> !isWaived(reason));
+    public Candidacy current() {
+        var valid =
+                reasons.values().stream().filter(reason -> !hasExpired(reason)).toList();
+        var storeError = storeErrors.values().stream().findFirst();
+        return new Candidacy(valid, awaitingSuccessor, pause, defersToOtherDatabase, storeError);
     }
 
-    /**
-     * A leader that hands over is often unhealthy or in a cooldown. Until a successor has taken over, it may bid
-     * nevertheless, because the group is better off with its former leader than with none.
-     */
-    private boolean isWaived(ForElection reason) {
-        return awaitingSuccessor
-                && (reason instanceof Ineligibility.Unhealthy || reason instanceof Ineligibility.Cooldown);
+    private boolean hasExpired(Ineligibility reason) {
+        return reason instanceof Ineligibility.Cooldown(var until) && until.hasPassed(ticker.nanos());
     }
 
     /** Records whether this instance has handed over its latest term, and no other instance has taken over yet. */
@@ -107,27 +105,16 @@ public final class Eligibility {
         awaitingSuccessor = awaiting;
     }
 
-    public Optional<Ineligibility.Unhealthy> unhealthy() {
-        return first(Ineligibility.Unhealthy.class, _ -> true);
+    public void setPause(Optional<Pause> current) {
+        pause = current;
     }
 
-    /** Returns whether this instance accepts application sessions, but none is ready to work. */
-    public boolean isDetached() {
-        return first(Ineligibility.Detached.class, _ -> true).isPresent();
+    public void setDefersToOtherDatabase(boolean defers) {
+        defersToOtherDatabase = defers;
     }
 
-    /** Returns why a leader may not hand over to this instance, or empty if it may. */
-    public Optional<Ineligibility> forSuccession() {
-        return first(Ineligibility.class, _ -> true);
-    }
-
-    public boolean isAllowedByOperator() {
-        return first(ByOperator.class, _ -> true).isEmpty();
-    }
-
-    /** Returns the value for the {@code candidacy} column. */
-    public String candidacy() {
-        return forSuccession().map(Ineligibility::candidacy).orElse(STANDING);
+    public void setStoreError(Target checked, Optional<StoreError> error) {
+        storeErrors.compute(checked, (_, _) -> error.orElse(null));
     }
 
     /** Returns a number that increases whenever the candidacy or the state of the work may have changed. */
@@ -168,16 +155,5 @@ public final class Eligibility {
 
     private static boolean blocksElection(Map<Source, Ineligibility> reasons) {
         return reasons.values().stream().anyMatch(ForElection.class::isInstance);
-    }
-
-    /** Returns the matching reason with the highest precedence. An expired cooldown does not count. */
-    private <T> Optional<T> first(Class<T> kind, Predicate<T> applies) {
-        for (var reason : reasons.values()) {
-            boolean expired = reason instanceof Ineligibility.Cooldown(var until) && until.hasPassed(ticker.nanos());
-            if (kind.isInstance(reason) && !expired && applies.test(kind.cast(reason))) {
-                return Optional.of(kind.cast(reason));
-            }
-        }
-        return Optional.empty();
     }
 }

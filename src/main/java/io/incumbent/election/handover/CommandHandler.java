@@ -44,8 +44,6 @@ public final class CommandHandler {
     /** The term of the latest step-down command. */
     private Term term = Term.NONE;
 
-    private volatile Optional<ActiveCommands.Pause> pause = Optional.empty();
-
     public CommandHandler(Eligibility eligibility, Consumer<Event> inbox, ElectionStores stores, Handover handover) {
         this.eligibility = eligibility;
         this.inbox = inbox;
@@ -54,7 +52,7 @@ public final class CommandHandler {
     }
 
     public Optional<ActiveCommands.Pause> pause() {
-        return pause;
+        return eligibility.current().pause();
     }
 
     /** Returns the IDs of the rejected step-down commands, which the poll ignores when it computes the cooldown. */
@@ -92,8 +90,8 @@ public final class CommandHandler {
     }
 
     private void applyPause(Optional<ActiveCommands.Pause> current) {
-        var before = pause;
-        pause = current;
+        var before = pause();
+        eligibility.setPause(current);
         if (before.isEmpty() && current.isPresent()) {
             LOG.warn(LogMessage.of("automatic failover paused (maintenance mode). If the leader crashes, there"
                             + " will be no leader until an operator resumes failover.")

@@ -144,7 +144,7 @@ final class HandoverExecutor {
     /** Tests everything that a new leader needs: its eligibility, the lease store and a new login to PostgreSQL. */
     private void prepareClaim(HandoverMessage request) {
         stores.attempt(CallKind.LEASE_READ, () -> stores.lease().probe(stores.callTimeout()), reachable -> {
-            if (reachable && eligibility.forSuccession().isEmpty()) {
+            if (reachable && eligibility.current().maySucceed()) {
                 preparation.start(prepared -> onClaimPrepared(request, prepared));
             } else {
                 onClaimPrepared(request, /* prepared= */ false);
@@ -154,7 +154,7 @@ final class HandoverExecutor {
 
     private void onClaimPrepared(HandoverMessage request, boolean prepared) {
         results.accept(new HandoverEvent.ClaimPrepared(
-                request, prepared && eligibility.forSuccession().isEmpty()));
+                request, prepared && eligibility.current().maySucceed()));
         inbox.accept(new Event.Tick()); // The election loop has to schedule the next poll.
     }
 

@@ -81,7 +81,8 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         polled = new Polled(poll.peers(), sentAt);
     }
 
-    public boolean mayBid(long now) {
+    @Override
+    public boolean allowsBid(long now) {
         return Deadline.isDue(earliestBid(now), now);
     }
 
@@ -141,7 +142,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
         if (before instanceof Role.Standby && step.role() instanceof Role.Bidding) {
-            lastBidWasProbe = !mayBid(now);
+            lastBidWasProbe = !allowsBid(now);
         }
         observeStores(event, now);
         endOutageAfterResumeWindow(now);

@@ -1,5 +1,6 @@
 package io.incumbent.election.loop;
 
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.protocol.Command;
 import io.incumbent.election.protocol.Election;
 import io.incumbent.election.protocol.Event;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -29,7 +29,7 @@ public final class ElectionDriver {
     private final CurrentRole currentRole;
     private final Ticker ticker;
     private final ClockJumpWatch clockJumps;
-    private final BooleanSupplier mayBid;
+    private final Eligibility eligibility;
     private final Registrar registrar;
     private final Consumer<Command> executor;
     private final List<TransitionListener> listeners;
@@ -42,7 +42,7 @@ public final class ElectionDriver {
             CurrentRole currentRole,
             Ticker ticker,
             ClockJumpWatch clockJumps,
-            BooleanSupplier mayBid,
+            Eligibility eligibility,
             Registrar registrar,
             Consumer<Command> executor,
             List<TransitionListener> listeners,
@@ -51,7 +51,7 @@ public final class ElectionDriver {
         this.currentRole = currentRole;
         this.ticker = ticker;
         this.clockJumps = clockJumps;
-        this.mayBid = mayBid;
+        this.eligibility = eligibility;
         this.registrar = registrar;
         this.executor = executor;
         this.listeners = listeners;
@@ -94,7 +94,12 @@ public final class ElectionDriver {
             step(new Event.ClockJumped(), ticker.nanos());
         }
         // The sender of a tick does not know whether this instance may bid, so that is filled in here.
-        step(event instanceof Event.Tick ? new Event.Tick(mayBid.getAsBoolean()) : event, ticker.nanos());
+        step(event instanceof Event.Tick ? new Event.Tick(mayBid()) : event, ticker.nanos());
+    }
+
+    private boolean mayBid() {
+        long now = ticker.nanos();
+        return eligibility.current().mayBid() && listeners.stream().allMatch(listener -> listener.allowsBid(now));
     }
 
     private void step(Event event, long now) {

@@ -1,9 +1,8 @@
 package io.incumbent.election.loop;
 
-import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.election.store.StoreCalls.Store;
@@ -14,15 +13,11 @@ import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Tests whether a standby could use a store to take over. A standby's bids do not show that: they reuse open
  * connections, and while there is a leader, they are rejected before they write anything.
- *
- * <p>The result changes only what is reported. The instance keeps bidding, because the leader's crash may resolve the
- * error, for example by freeing a connection.
  */
 public final class StoreCheck implements PeriodicTask {
     /** A single login can time out on a busy server, so it takes this many failures to report an error. */
@@ -40,47 +35,30 @@ public final class StoreCheck implements PeriodicTask {
     private final Store store;
     private final Attempt attempt;
     private final Timing timing;
-    private final Advertisement advertisement;
+    private final Eligibility eligibility;
     private final Duration interval;
 
     private volatile Deadline dueAt;
     private boolean inProgress;
     private int failures;
 
-    StoreCheck(Target target, Store store, Attempt attempt, Timing timing, Advertisement advertisement, long now) {
+    StoreCheck(Target target, Store store, Attempt attempt, Timing timing, Eligibility eligibility, long now) {
         this.target = target;
         this.store = store;
         this.attempt = attempt;
         this.timing = timing;
-        this.advertisement = advertisement;
+        this.eligibility = eligibility;
         this.interval = Durations.min(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL);
         // The offset keeps this check from logging in at the same time as the split-brain check.
         this.dueAt = Deadline.after(interval.dividedBy(2), now);
     }
 
-    /** @param locked whether this instance needs a lock that is held by a transaction that it cannot terminate */
     public static List<StoreCheck> ofBothStores(
-            ElectionStores stores,
-            LeaseStoreType leaseStore,
-            BooleanSupplier locked,
-            Timing timing,
-            Advertisement advertisement,
-            long now) {
-        // A check is a login and a request, and an election allows one call timeout for each.
-        var timeout = timing.callTimeout().multipliedBy(2);
-        var calls = stores.calls();
-        Attempt lease = callback ->
-                calls.check(CallKind.LEASE, timeout, () -> stores.lease().checkAccess(timeout), callback);
-        Attempt term = callback -> {
-            if (locked.getAsBoolean()) {
-                callback.accept(Optional.of("locked"));
-            } else {
-                calls.check(CallKind.READ_BACK, timeout, stores.terms()::checkAccess, callback);
-            }
-        };
+            StoreAccess access, LeaseStoreType leaseStore, Timing timing, Eligibility eligibility, long now) {
+        var lease = CallKind.LEASE.store(leaseStore);
         return List.of(
-                new StoreCheck(Target.LEASE, CallKind.LEASE.store(leaseStore), lease, timing, advertisement, now),
-                new StoreCheck(Target.TERM, Store.POSTGRES, term, timing, advertisement, now));
+                new StoreCheck(Target.LEASE, lease, access::testLease, timing, eligibility, now),
+                new StoreCheck(Target.TERM, Store.POSTGRES, access::testTerm, timing, eligibility, now));
     }
 
     @Override
@@ -110,13 +88,13 @@ public final class StoreCheck implements PeriodicTask {
         }
         failures = Math.min(failures + 1, FAILURE_THRESHOLD);
         if (failures == FAILURE_THRESHOLD) {
-            advertisement.setStoreError(target, Optional.of(StoreError.of(store, error.get())));
+            eligibility.setStoreError(target, Optional.of(StoreError.of(store, error.get())));
         }
     }
 
     private void reset(long now) {
         failures = 0;
-        advertisement.setStoreError(target, Optional.empty());
+        eligibility.setStoreError(target, Optional.empty());
         dueAt = Deadline.after(interval, now);
     }
 }

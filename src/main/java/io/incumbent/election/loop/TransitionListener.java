@@ -17,6 +17,11 @@ public interface TransitionListener {
         return Optional.empty();
     }
 
+    /** Returns false to delay the bids of an eligible instance, which then only queries the lease. */
+    default boolean allowsBid(long now) {
+        return true;
+    }
+
     /** Called after the new role has been published and the commands of the step have been started. */
     void onTransition(Role before, Event event, Step step, long now);
 }

@@ -49,6 +49,7 @@ public final class LeadershipStore implements TermStore {
     private final ConnectionPool trafficPool;
     private final ReadBackConnection readBackConnection;
     private final SyncMeters syncMeters;
+    private final Eligibility eligibility;
     private final Duration callTimeout;
     private final LeadershipTable leadershipTable;
     private final InstanceTable instanceTable;
@@ -72,16 +73,18 @@ public final class LeadershipStore implements TermStore {
         this.connections = connections;
         this.trafficPool = trafficPool;
         this.syncMeters = syncMeters;
+        this.eligibility = advertisement.eligibility();
         this.callTimeout = timing.callTimeout();
         this.instanceTable =
                 new InstanceTable(identity, timing, config.staleAfter(), connections::maxConnections, advertisement);
         var claimTimeout = callTimeout.multipliedBy(CLAIM_TIMEOUT_PERCENT).dividedBy(100);
-        this.leadershipTable =
-                new LeadershipTable(identity, instanceTable, timing, leaseStore, claimTimeout, new SecureRandom());
-        this.failureTable =
-                new FailureTable(identity, advertisement.eligibility().backoff());
+        this.leadershipTable = new LeadershipTable(
+                identity, instanceTable, eligibility.work(), timing, leaseStore, claimTimeout, new SecureRandom());
+        this.failureTable = new FailureTable(identity, eligibility.backoff());
         this.gapTable = new GapTable(identity);
-        this.pollQuery = new PollQuery(identity, timing.ridesThroughDatabaseOutage(), advertisement::storeError);
+        this.pollQuery = new PollQuery(identity, timing.ridesThroughDatabaseOutage(), () -> eligibility
+                .current()
+                .storeError());
         this.readBackConnection = new ReadBackConnection(connections.fresh(), ticker);
     }
 
@@ -246,11 +249,11 @@ public final class LeadershipStore implements TermStore {
     }
 
     private void saveWorkState(Connection connection) throws SQLException {
-        var eligibility = instanceTable.advertisement().eligibility();
+
         // The progress is stored with the failures that precede it. Read it first, so that all of them are saved.
         var progress = eligibility.work().current().progress();
         failureTable.save(connection);
-        saveCrashes(connection, eligibility);
+        saveCrashes(connection);
         if (progress.isPresent() && !progress.equals(savedProgress)) {
             failureTable.saveProgress(connection, progress.get());
             savedProgress = progress;
@@ -262,7 +265,7 @@ public final class LeadershipStore implements TermStore {
      * instance has been restarted. The instance to which the later of these events happens sees its own eligibility
      * version change, so the search is skipped while that version is unchanged.
      */
-    private void saveCrashes(Connection connection, Eligibility eligibility) throws SQLException {
+    private void saveCrashes(Connection connection) throws SQLException {
         long version = eligibility.version();
         boolean hasWork = eligibility.work().state().isPresent();
         if (version != crashesSavedAtVersion && hasWork) {

@@ -10,6 +10,7 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -32,6 +33,7 @@ import java.util.random.RandomGenerator;
 record LeadershipTable(
         InstanceIdentity identity,
         InstanceTable instanceTable,
+        WorkTracker work,
         Timing timing,
         LeaseStoreType leaseStore,
         Duration claimTimeout,
@@ -185,13 +187,13 @@ record LeadershipTable(
     }
 
     void release(Connection connection, Bid bid, EndReason reason, Optional<String> successor) throws SQLException {
-        var overranTerm = instanceTable.advertisement().eligibility().work().overranTerm();
+
         instanceTable
                 .markReleased(bid)
                 .then(RELEASE.with("group_name", identity.group())
                         .with("bid", bid.toString())
                         .with("reason", reason.key())
-                        .with("overran_term", overranTerm.number())
+                        .with("overran_term", work.overranTerm().number())
                         .with("successor", successor.orElse(""))
                         .with("reservation_ms", timing.reservation()))
                 .execute(connection);

@@ -3,6 +3,7 @@ package io.incumbent.election.redis;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseHolder;
@@ -38,16 +39,18 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
     private final String group;
     private final Timing timing;
     private final Ticker ticker;
+    private final Eligibility eligibility;
     private final DatabaseCopyDetector copyDetector;
 
     /** When this instance may bid again after detecting another deployment, or empty if none has been detected. */
     private volatile Optional<Deadline> deferUntil = Optional.empty();
 
-    public OtherDatabaseGuard(LeaseStore lease, String group, Timing timing, Ticker ticker) {
+    public OtherDatabaseGuard(LeaseStore lease, String group, Timing timing, Ticker ticker, Eligibility eligibility) {
         this.lease = lease;
         this.group = group;
         this.timing = timing;
         this.ticker = ticker;
+        this.eligibility = eligibility;
         this.copyDetector = new DatabaseCopyDetector(timing);
     }
 
@@ -73,11 +76,11 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
         }
         // A held lease restarts the deferral. A free lease is reported as reserved until the deferral ends.
         if (response instanceof LeaseResponse.Rejected rejected) {
-            deferUntil = deferralDeadline(now);
+            defer(deferralDeadline(now));
             return new LeaseResponse.Rejected(
                     asOtherDatabase(rejected.holder()), Term.NONE, rejected.remaining(), rejected.rawValue());
         }
-        deferUntil = until.filter(deadline -> !deadline.hasPassed(now));
+        defer(until.filter(deadline -> !deadline.hasPassed(now)));
         return deferUntil
                 .<LeaseResponse>map(deadline -> new LeaseResponse.Reserved(deadline.remaining(now)))
                 .orElse(response);
@@ -88,8 +91,12 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
         return Optional.of(Deadline.after(timing.ttl(), now));
     }
 
-    /** Returns whether this instance leaves the lease to another deployment. */
-    public boolean isDeferring() {
+    private synchronized void defer(Optional<Deadline> until) {
+        deferUntil = until;
+        eligibility.setDefersToOtherDatabase(until.isPresent());
+    }
+
+    private boolean isDeferring() {
         return deferUntil.isPresent();
     }
 
@@ -102,16 +109,16 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
     public void onTransition(Role before, Event event, Step step, long now) {
         if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
                 && rejected.holder().origin() == Origin.OTHER_DATABASE) {
-            deferUntil = deferUntil.or(() -> deferralDeadline(now)); // RedisRecordLog reports this case.
+            defer(deferUntil.or(() -> deferralDeadline(now))); // RedisRecordLog reports this case.
         }
         if (event instanceof Event.TermRead(var _, var response) && response == ReadResponse.HELD) {
-            deferUntil = Optional.empty();
+            defer(Optional.empty());
         }
         copyDetector.observe(event, now).ifPresent(holder -> deferToDatabaseCopy(holder, now));
     }
 
     private void deferToDatabaseCopy(Bid holder, long now) {
-        deferUntil = deferralDeadline(now);
+        defer(deferralDeadline(now));
         LOG.error(LogMessage.of("this group and Redis server are also used with another database, which is"
                         + " a copy of this one. PostgreSQL has no record of the leader that holds the lease in"
                         + " Redis. This instance will not try to acquire leadership while that leader or one"

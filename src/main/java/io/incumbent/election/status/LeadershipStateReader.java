@@ -37,8 +37,9 @@ public record LeadershipStateReader(
         var ownRecord = role.verifiedRecord(now);
         var leader = ownRecord.or(() -> role.knownLeader(now));
         var health = application.flatMap(ApplicationHealth::status);
-        boolean eligible = eligibility.forElection().isEmpty();
-        var pause = diagnosis.pause().map(current -> new Pause(current.since(), current.reason()));
+        var candidacy = eligibility.current();
+        boolean eligible = candidacy.forElection().isEmpty();
+        var pause = candidacy.pause().map(current -> new Pause(current.since(), current.reason()));
         var stores = new Stores(calls.status(Store.REDIS), calls.status(Store.POSTGRES));
         var publicRole = publicRole(role, now);
         var wait = diagnosis.waitingFor(role, now);
@@ -56,8 +57,8 @@ public record LeadershipStateReader(
                 revision.waitingFor(),
                 stores,
                 health,
-                eligibility.isDetached(),
-                eligibility.isAllowedByOperator(),
+                candidacy.isDetached(),
+                candidacy.isAllowedByOperator(),
                 pause,
                 timing.worstCaseFailover(),
                 isRidingThrough(role, now),

@@ -12,7 +12,6 @@ import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.Wait.Code;
-import io.incumbent.election.store.Poll.ActiveCommands.Pause;
 import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
 import io.incumbent.platform.logging.Diagnosis;
@@ -34,7 +33,7 @@ public final class WaitDiagnosis implements TransitionListener {
     private final DatabaseReadiness database;
     private final Function<Store, Optional<OutageLog.Status>> storeStatus;
     private final Eligibility eligibility;
-    private final Supplier<Optional<Pause>> pause;
+
     private final Supplier<Optional<Diagnosis>> lockBlocker;
     private volatile boolean joined;
 
@@ -59,12 +58,11 @@ public final class WaitDiagnosis implements TransitionListener {
             DatabaseReadiness database,
             Function<Store, Optional<OutageLog.Status>> storeStatus,
             Eligibility eligibility,
-            Supplier<Optional<Pause>> pause,
             Supplier<Optional<Diagnosis>> lockBlocker) {
         this.database = database;
         this.storeStatus = storeStatus;
         this.eligibility = eligibility;
-        this.pause = pause;
+
         this.lockBlocker = lockBlocker;
     }
 
@@ -143,10 +141,6 @@ public final class WaitDiagnosis implements TransitionListener {
                 : new Rejection(Code.TERM, description + " has not expired yet", expiresAt);
     }
 
-    Optional<Pause> pause() {
-        return pause.get();
-    }
-
     public Optional<Wait> waitingFor(Role role, long now) {
         if (!joined && !(role instanceof Role.Stopped)) {
             return database.isReady()
@@ -178,7 +172,7 @@ public final class WaitDiagnosis implements TransitionListener {
     }
 
     private Optional<Wait> ineligibilityWait() {
-        return eligibility.forElection().flatMap(reason -> switch (reason) {
+        return eligibility.current().forElection().flatMap(reason -> switch (reason) {
             case Ineligibility.Unhealthy _, Ineligibility.Detached _ ->
                 indefiniteWait(Code.APPLICATION, reason.description());
             case Ineligibility.ByOperator _ -> indefiniteWait(Code.OPERATOR, reason.description());
@@ -192,7 +186,9 @@ public final class WaitDiagnosis implements TransitionListener {
             return Optional.empty();
         }
         var detail = "an operator has paused automatic failover, so there is no leader until it is resumed";
-        return pause.get()
+        return eligibility
+                .current()
+                .pause()
                 .map(current -> current.reason().map(" (reason: %s)"::formatted).orElse(""))
                 .flatMap(suffix -> indefiniteWait(Code.PAUSED, detail + suffix));
     }
@@ -201,7 +197,7 @@ public final class WaitDiagnosis implements TransitionListener {
         if (!(role instanceof Role.Standby standby) || standby.failedVerifications() <= 0) {
             return Optional.empty();
         }
-        if (leaderSeenSinceVerification || eligibility.unhealthy().isPresent()) {
+        if (leaderSeenSinceVerification || eligibility.current().isUnhealthy()) {
             return Optional.empty();
         }
         var detail = "this instance could not verify the term that it was granted and will try again later"

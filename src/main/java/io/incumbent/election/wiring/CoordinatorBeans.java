@@ -3,6 +3,7 @@ package io.incumbent.election.wiring;
 import io.incumbent.election.AdvertisedAddress;
 import io.incumbent.election.ElectionProperties;
 import io.incumbent.election.FenceTimeout;
+import io.incumbent.election.ProgramFailover;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.ApplicationConfig;
@@ -183,6 +184,12 @@ final class CoordinatorBeans {
     @Singleton
     CommandHandler operators(ElectionComponents election) {
         return election.operators();
+    }
+
+    @Produces
+    @Singleton
+    ProgramFailover programFailover(ElectionComponents election) {
+        return election.programFailover();
     }
 
     @Produces

@@ -1,5 +1,6 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.election.ProgramFailover;
 import io.incumbent.election.consent.ConsentCalls;
 import io.incumbent.election.consent.ConsentDriver;
 import io.incumbent.election.consent.DepartureNotice;
@@ -7,6 +8,7 @@ import io.incumbent.election.consent.RideThroughOutlook;
 import io.incumbent.election.eligibility.ApplicationHealth;
 import io.incumbent.election.handover.CommandHandler;
 import io.incumbent.election.handover.Failback;
+import io.incumbent.election.handover.FailedProgram;
 import io.incumbent.election.handover.FailingLeader;
 import io.incumbent.election.handover.GroupPoller;
 import io.incumbent.election.handover.Handover;
@@ -30,6 +32,7 @@ import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.loop.Releases;
 import io.incumbent.election.loop.SplitBrainCheck;
 import io.incumbent.election.loop.SplitBrainLog;
+import io.incumbent.election.loop.StoreAccess;
 import io.incumbent.election.loop.StoreCheck;
 import io.incumbent.election.loop.TermConfirmation;
 import io.incumbent.election.loop.UnmanagedApplication;
@@ -51,7 +54,6 @@ import io.incumbent.election.store.LeaseStoreType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /** Assembles the election for production, the tests and the simulation. It starts no thread and calls no store. */
 public final class ElectionFactory {
@@ -72,10 +74,11 @@ public final class ElectionFactory {
 
         // The stores. A Redis server may be shared with instances that use another database, so its lease is guarded.
         Optional<OtherDatabaseGuard> databaseGuard = settings.leaseStore() == LeaseStoreType.REDIS
-                ? Optional.of(new OtherDatabaseGuard(backend.lease(), identity.group(), timing, ticker))
+                ? Optional.of(new OtherDatabaseGuard(backend.lease(), identity.group(), timing, ticker, eligibility))
                 : Optional.empty();
         var lease = databaseGuard.isPresent() ? databaseGuard.get() : backend.lease();
         var stores = new ElectionStores(lease, backend.terms(), calls, timing.callTimeout());
+        var access = new StoreAccess(stores, backend.lockBlocker());
 
         // The local state.
         var currentRole = new CurrentRole(ticker);
@@ -111,6 +114,7 @@ public final class ElectionFactory {
         var failingLeader = new FailingLeader(eligibility, timing, settings.healthBackoff(), threads, handover);
 
         var operators = new CommandHandler(eligibility, inbox, stores, handover);
+        var programFailover = new FailedProgram(eligibility);
         PollListener updateEligibility = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());
         var pollListeners = new ArrayList<>(List.of(updateEligibility, precedence, failingLeader));
         settings.failbackDelay()
@@ -123,15 +127,10 @@ public final class ElectionFactory {
         var earlyLogin = new EarlyLogin(stores, preparation);
         var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller, earlyLogin));
         var subscription = backend.subscribe().apply(stores, dispatcher);
-        BooleanSupplier canTakeOver = () -> eligibility.forElection().isEmpty()
-                && operators.pause().isEmpty()
-                && databaseGuard.filter(OtherDatabaseGuard::isDeferring).isEmpty();
-        BooleanSupplier missesRequests = () -> timing.ridesThroughDatabaseOutage() && subscription.isDisconnected();
         var consent = consentCalls.map(
-                it -> new ConsentDriver(timing, ticker, it, outlook.orElseThrow(), canTakeOver, missesRequests));
+                it -> new ConsentDriver(timing, ticker, it, outlook.orElseThrow(), eligibility, subscription));
         var notifier = new LeadershipNotifier();
-        var diagnosis = new WaitDiagnosis(
-                backend.database(), calls::status, eligibility, operators::pause, backend.lockBlocker());
+        var diagnosis = new WaitDiagnosis(backend.database(), calls::status, eligibility, backend.lockBlocker());
         var gaps = new GapReport(backend.terms()::recordGapCause, ticker);
         var splitBrains = new SplitBrainLog(environment.meters(), settings.leaseStore());
 
@@ -176,9 +175,7 @@ public final class ElectionFactory {
                 subscription,
                 new SplitBrainCheck(timing, ticker, stores, inbox, settings.consistencyCheckInterval(), splitBrains),
                 new BlockingTask(timing.renewInterval(), ticker, threads, gaps)));
-        BooleanSupplier locked = () -> backend.lockBlocker().get().isPresent();
-        tasks.addAll(
-                StoreCheck.ofBothStores(stores, settings.leaseStore(), locked, timing, advertisement, ticker.nanos()));
+        tasks.addAll(StoreCheck.ofBothStores(access, settings.leaseStore(), timing, eligibility, ticker.nanos()));
         health.ifPresent(it -> tasks.add(new HealthCheckTask(it, eligibility.work(), ticker, threads, inbox)));
 
         // The state machine, and the executor of its commands.
@@ -186,15 +183,12 @@ public final class ElectionFactory {
                 .drain(timeout, () -> notifier.workInProgress().thenRun(done));
         var executor =
                 new CommandExecutor(timing, ticker, stores, backend.consents(), preparation, releases, inbox, drain);
-        BooleanSupplier mayBid = () -> eligibility.forElection().isEmpty()
-                && precedence.mayBid(ticker.nanos())
-                && consent.map(ConsentDriver::mayBid).orElse(true);
         var driver = new ElectionDriver(
                 new Election(timing, environment.random()),
                 currentRole,
                 ticker,
                 new ClockJumpWatch(ticker, environment.clocks().wallClock(), timing),
-                mayBid,
+                eligibility,
                 new Registrar(identity, timing, ticker, stores, backend.database(), directory, environment.random()),
                 sessions.map(it -> it.delayingReleases(executor)).orElse(executor),
                 List.copyOf(listeners),
@@ -220,6 +214,7 @@ public final class ElectionFactory {
                 handoverWindow,
                 poller,
                 operators,
+                programFailover,
                 new TermConfirmation(ticker, stores, inbox),
                 directory,
                 sessions,
@@ -238,6 +233,7 @@ public final class ElectionFactory {
             HandoverWindow handoverWindow,
             GroupPoller poller,
             CommandHandler operators,
+            ProgramFailover programFailover,
             TermConfirmation confirmation,
             RuntimeDirectory directory,
             Optional<Sessions> sessions,

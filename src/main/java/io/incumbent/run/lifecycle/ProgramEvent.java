@@ -1,6 +1,7 @@
 package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.LeadershipState;
+import io.incumbent.election.ProgramFailover;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkMonitor;
@@ -49,13 +50,12 @@ public sealed interface ProgramEvent {
     record NoSuccessor(boolean canElect) implements ProgramEvent {
 
         /** Returns the event, or empty while a handover may still succeed. */
-        public static Optional<NoSuccessor> of(WorkMonitor work, LeadershipState leadership) {
+        public static Optional<NoSuccessor> of(WorkMonitor work, LeadershipState leadership, ProgramFailover failover) {
             if (leadership.hasStoreOutage()) {
                 return Optional.of(new NoSuccessor(/* canElect= */ false));
             }
-            boolean canElect =
-                    leadership.allowedByOperator() && leadership.pause().isEmpty();
-            return work.awaitsHandover() ? Optional.empty() : Optional.of(new NoSuccessor(canElect));
+
+            return work.awaitsHandover() ? Optional.empty() : Optional.of(new NoSuccessor(failover.canRejoin()));
         }
     }
 

@@ -57,7 +57,7 @@ class GroupPollerTest {
         polls.get(1).accept(CORDONED);
         polls.get(0).accept(ActiveCommands.NONE);
 
-        assertThat(eligibility.forElection()).contains(new Ineligibility.Cordoned());
+        assertThat(eligibility.current().forElection()).contains(new Ineligibility.Cordoned());
         assertThat(events).doesNotContain(Event.bidNow());
     }
 
@@ -68,9 +68,9 @@ class GroupPollerTest {
         poller.run(currentRole.get(), NOW);
 
         polls.get(0).accept(CORDONED);
-        assertThat(eligibility.forSuccession()).isPresent();
+        assertThat(eligibility.current().maySucceed()).isFalse();
         polls.get(1).accept(ActiveCommands.NONE);
-        assertThat(eligibility.forSuccession()).isEmpty();
+        assertThat(eligibility.current().maySucceed()).isTrue();
     }
 
     /** PostgreSQL shows a term as soon as it is claimed, so a command for it can arrive before it is verified. */
@@ -89,7 +89,7 @@ class GroupPollerTest {
         polls.get(1).accept(commands);
 
         await("the leader starts to step down")
-                .until(() -> eligibility.forSuccession().isPresent());
+                .until(() -> !eligibility.current().maySucceed());
     }
 
     @Test
@@ -102,7 +102,7 @@ class GroupPollerTest {
         polls.get(0).accept(new ActiveCommands(Optional.empty(), false, Duration.ZERO, List.of(stepDown)));
 
         assertThat(requireNonNull(commandHandler).rejected()).containsExactly(1L);
-        assertThat(eligibility.forSuccession()).isEmpty();
+        assertThat(eligibility.current().maySucceed()).isTrue();
     }
 
     private GroupPoller newPoller() {

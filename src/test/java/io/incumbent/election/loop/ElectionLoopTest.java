@@ -2,6 +2,7 @@ package io.incumbent.election.loop;
 
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.protocol.Election;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.restart.RuntimeDirectory;
@@ -85,7 +86,7 @@ class ElectionLoopTest {
                 new CurrentRole(TICKER),
                 TICKER,
                 new ClockJumpWatch(TICKER, InstantSource.system(), TIMING),
-                () -> true,
+                new Eligibility(TICKER, inbox, true),
                 new Registrar(identity, TIMING, TICKER, stores, database, directory, new SecureRandom()),
                 _ -> {},
                 List.of(),

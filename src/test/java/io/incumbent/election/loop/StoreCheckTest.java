@@ -2,7 +2,7 @@ package io.incumbent.election.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Candidacy;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.store.StoreCalls.Store;
@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Test;
 class StoreCheckTest {
     private static final Duration RENEW_INTERVAL = SampleRoles.TIMING.renewInterval();
 
-    private final Advertisement advertisement =
-            new Advertisement(new Eligibility(() -> 0, _ -> {}, true), 0, Optional.empty());
+    private final Eligibility eligibility = new Eligibility(() -> 0, _ -> {}, true);
     private final Deque<Runnable> pendingFailures = new ArrayDeque<>();
     private final StoreCheck check =
-            new StoreCheck(Target.TERM, Store.POSTGRES, this::attempt, SampleRoles.TIMING, advertisement, 0);
+            new StoreCheck(Target.TERM, Store.POSTGRES, this::attempt, SampleRoles.TIMING, eligibility, 0);
 
     private boolean failing;
     private boolean hanging;
@@ -36,15 +35,15 @@ class StoreCheckTest {
         runChecks(1);
         failing = true;
         runChecks(2);
-        assertThat(advertisement.storeError()).isEmpty();
+        assertThat(eligibility.current().storeError()).isEmpty();
 
         runChecks(1);
-        assertThat(advertisement.storeError()).contains(new StoreError("postgres", "timeout"));
-        assertThat(advertisement.candidacy()).as("the instance still bids").isEqualTo(Eligibility.STANDING);
+        assertThat(eligibility.current().storeError()).contains(new StoreError("postgres", "timeout"));
+        assertThat(eligibility.current().code()).as("the instance still bids").isEqualTo(Candidacy.STANDING);
 
         failing = false;
         runChecks(1);
-        assertThat(advertisement.storeError()).isEmpty();
+        assertThat(eligibility.current().storeError()).isEmpty();
     }
 
     @Test
@@ -75,7 +74,7 @@ class StoreCheckTest {
 
         check.run(SampleRoles.LEADER, now);
 
-        assertThat(advertisement.storeError()).isEmpty();
+        assertThat(eligibility.current().storeError()).isEmpty();
     }
 
     private void runChecks(int count) {

@@ -59,8 +59,8 @@ class LeaderlessMonitorTest {
 
     private final Map<Store, Status> stores = new EnumMap<>(Store.class);
     private final Eligibility eligibility = new Eligibility(() -> NOW, _ -> {}, true);
-    private final WaitDiagnosis diagnosis = new WaitDiagnosis(
-            Unused.of(DatabaseReadiness.class), this::status, eligibility, Optional::empty, Optional::empty);
+    private final WaitDiagnosis diagnosis =
+            new WaitDiagnosis(Unused.of(DatabaseReadiness.class), this::status, eligibility, Optional::empty);
     private final LeaderlessMonitor monitor =
             new LeaderlessMonitor(timing(), diagnosis, this::status, new GapReport(_ -> {}, () -> NOW));
 

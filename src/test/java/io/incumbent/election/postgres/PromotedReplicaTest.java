@@ -60,6 +60,7 @@ class PromotedReplicaTest {
         var table = new LeadershipTable(
                 instance.identity,
                 instance.instanceTable,
+                instance.leadershipTable.work(),
                 instance.leadershipTable.timing(),
                 LeaseStoreType.POSTGRESQL,
                 Duration.ofSeconds(20),

@@ -36,7 +36,7 @@ final class Execution {
         if (isRunning() && !stopping) {
             simulation.log(instance.toString(), "work fails");
             failed = true;
-            failedDuringShutdown = instance.eligibility().candidacy().equals("draining");
+            failedDuringShutdown = instance.eligibility().current().code().equals("draining");
             end();
             onFailure.run();
         }

@@ -6,7 +6,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
-import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Candidacy;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
@@ -243,7 +243,7 @@ final class FakeLeadershipStore {
 
     /** Records that the reader is available, if the leader is about to step down. Every read and claim does this. */
     void confirmStandby(String reader, boolean eligible, Duration ttl) {
-        candidacies.putIfAbsent(reader, Eligibility.STANDING);
+        candidacies.putIfAbsent(reader, Candidacy.STANDING);
         if (!eligible || !isStandby(reader)) {
             return;
         }
@@ -255,11 +255,11 @@ final class FakeLeadershipStore {
 
     void heartbeat(String instance, String candidacy) {
         boolean ignoreUnhealthy = bug == PlantedBug.UNHEALTHY_SUCCESSOR_ACCEPTED && candidacy.equals("unhealthy");
-        candidacies.put(instance, ignoreUnhealthy ? Eligibility.STANDING : candidacy);
+        candidacies.put(instance, ignoreUnhealthy ? Candidacy.STANDING : candidacy);
     }
 
     private boolean isStandby(String instance) {
-        return candidacy(instance).equals(Eligibility.STANDING);
+        return candidacy(instance).equals(Candidacy.STANDING);
     }
 
     /** A standby's confirmation that it can succeed the leader of a term. The standby may have died since then. */
@@ -356,7 +356,7 @@ final class FakeLeadershipStore {
         if (cordonedInstances.contains(instance)) {
             return "cordoned";
         }
-        return candidacies.getOrDefault(instance, Eligibility.STANDING);
+        return candidacies.getOrDefault(instance, Candidacy.STANDING);
     }
 
     /** Returns the latest term as the status query reads it. The time of a release is not simulated. */

@@ -6,7 +6,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
-import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Candidacy;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.protocol.Event.Member;
 import io.incumbent.election.store.Poll;
@@ -157,7 +157,7 @@ final class FakePeers {
                         standbysOf(reader, own == null ? 0 : own.priority()),
                         otherHolder
                                 .map(store::candidacy)
-                                .filter(Set.of(Eligibility.STANDING, "cordoned", "backoff")::contains)
+                                .filter(Set.of(Candidacy.STANDING, "cordoned", "backoff")::contains)
                                 .isPresent(),
                         awaitingSuccessor,
                         store.isReservedFor(new Bid(reader, 0)),
@@ -243,7 +243,7 @@ final class FakePeers {
         rows.forEach((instance, row) -> {
             if (!instance.equals(reader)
                     && !store.latestHolder().equals(Optional.of(instance))
-                    && (store.candidacy(instance).equals(Eligibility.STANDING)
+                    && (store.candidacy(instance).equals(Candidacy.STANDING)
                             || bug == PlantedBug.INELIGIBLE_INSTANCE_PREFERRED)
                     && Math.abs(clock.nanos() - row.heartbeatAt()) <= row.ttl().toNanos()) {
                 int bonus = bug == PlantedBug.EQUAL_PRIORITY_PREFERRED && row.priority() == priority ? 1 : 0;

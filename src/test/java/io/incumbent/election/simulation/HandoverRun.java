@@ -276,10 +276,12 @@ final class HandoverRun {
                 && !leader.crashed()
                 && leader.verifiedRecord().isEmpty();
         require(
-                cooldownApplies || leader.crashed() || leader.eligibility().isAllowedByOperator(),
+                cooldownApplies
+                        || leader.crashed()
+                        || leader.eligibility().current().isAllowedByOperator(),
                 "a cooldown remains");
         if (commandId > 0 && holdsOriginalTerm()) {
-            require(leader.eligibility().forSuccession().isEmpty(), "the leader is still marked as stepping down");
+            require(leader.eligibility().current().maySucceed(), "the leader is still marked as stepping down");
         }
         if (injection.isEmpty() && (takenOverAt.isEmpty() || leader.work().drains() != 1)) {
             throw new InvariantViolation(Invariant.P6_LEADER_AVAILABLE, "no single handover although nothing failed");

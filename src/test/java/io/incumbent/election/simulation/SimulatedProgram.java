@@ -103,7 +103,8 @@ final class SimulatedProgram {
         }
         apply(new ProgramEvent.Observed(trust, false, false));
         if (state.phase() instanceof ProgramState.Failed) {
-            ProgramEvent.NoSuccessor.of(monitor, instance.state()).ifPresent(this::apply);
+            ProgramEvent.NoSuccessor.of(monitor, instance.state(), election.programFailover())
+                    .ifPresent(this::apply);
         }
         var wakeAt = state.phase() instanceof ProgramState.Failed
                 ? timer.filter(it -> !it.hasPassed(now) && it.remaining(now).compareTo(POLL_INTERVAL) <= 0)

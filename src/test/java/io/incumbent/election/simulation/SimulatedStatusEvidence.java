@@ -70,7 +70,7 @@ final class SimulatedStatusEvidence {
     void recordStoreError(SimulatedInstance instance) {
         storeErrors.compute(
                 instance.toString(),
-                (_, _) -> instance.advertisement().storeError().orElse(null));
+                (_, _) -> instance.eligibility().current().storeError().orElse(null));
     }
 
     /** Returns the real time at which the last heartbeat of an instance arrived. */

@@ -204,7 +204,7 @@ final class SimulatedStores {
         var id = instance.toString();
         var owner = noncesByInstanceId.putIfAbsent(id, instance.identity().nonce());
         boolean idCollision = owner != null && !owner.equals(instance.identity().nonce());
-        leadershipStore.heartbeat(id, instance.eligibility().candidacy());
+        leadershipStore.heartbeat(id, instance.eligibility().current().code());
         if (!idCollision) {
             statusEvidence.recordHeartbeat(instance);
             peers.write(instance);

@@ -72,7 +72,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
         }
         var ttl = self.timing().ttl();
         var response = self.database().claim(bid, highest, ttl, ifLeaseInRedis(continuity));
-        boolean eligible = self.eligibility().forSuccession().isEmpty();
+        boolean eligible = self.eligibility().current().maySucceed();
         self.database().leadershipStore().confirmStandby(self.toString(), eligible, ttl);
         return response;
     }
@@ -113,7 +113,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
                 .leadershipStore()
                 .read(
                         self.toString(),
-                        self.eligibility().forSuccession().isEmpty(),
+                        self.eligibility().current().maySucceed(),
                         self.timing().ttl(),
                         simulation.scheduler().now());
     }
@@ -187,7 +187,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
         self.database().statusEvidence().recordHeartbeat(self);
         self.database()
                 .leadershipStore()
-                .heartbeat(self.toString(), self.eligibility().candidacy());
+                .heartbeat(self.toString(), self.eligibility().current().code());
     }
 
     @Override

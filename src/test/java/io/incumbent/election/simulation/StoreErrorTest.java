@@ -86,7 +86,7 @@ class StoreErrorTest {
                 standby.login().setRejected(false);
                 standby.resume(true);
                 for (int i = 0; i < 3; i++) {
-                    assertThat(standby.advertisement().storeError()).isEmpty();
+                    assertThat(standby.eligibility().current().storeError()).isEmpty();
                     group.runFor(RENEW_INTERVAL);
                 }
             }

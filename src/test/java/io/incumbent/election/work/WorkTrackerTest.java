@@ -63,7 +63,7 @@ class WorkTrackerTest {
     void handsOverAfterThreeFailuresInARow() {
         assertThat(Stream.of(2, 2, 600, 599, 65).map(seconds -> fail(1, ofSeconds(seconds))))
                 .containsExactly(false, false, false, false, true);
-        assertThat(eligibility.forSuccession()).isEmpty();
+        assertThat(eligibility.current().maySucceed()).isTrue();
     }
 
     @Test
