@@ -25,7 +25,7 @@ class ElectionSimulationTest {
                 .isEmpty();
         System.out.println(tally);
         assertThat(tally.reached()).contains(CoverageScenario.values());
-        assertThat(tally.overusedExemptions()).as("%s", tally).isEmpty();
+        assertThat(tally.overusedExemptions()).isEmpty();
     }
 
     @Test
@@ -40,7 +40,7 @@ class ElectionSimulationTest {
 
         assertThat(runs.parallelStream().flatMap(run -> run.failure(PlantedBug.NONE, tally)))
                 .isEmpty();
-        assertThat(tally.overusedExemptions()).as("%s", tally).isEmpty();
+        assertThat(tally.overusedExemptions()).isEmpty();
     }
 
     /** Runs must be deterministic so that a failure can be reproduced from its seed. */

@@ -14,7 +14,7 @@ record Run(Scenario scenario, long seed) {
             return SimulatedThreads.onVirtualThread(() -> {
                 try (var simulation = Simulation.of(scenario, seed, bug, trace)) {
                     simulation.run(scenario);
-                    tally.add(simulation);
+                    tally.add(scenario, simulation);
                     return Optional.empty();
                 } catch (InvariantViolation violation) {
                     return Optional.of(violation);

@@ -401,6 +401,10 @@ final class SimulatedStores {
     }
 
     /** Returns the real time at which the database clock was last set back, or -1 if it never was. */
+    long databaseTime() {
+        return databaseClock.readingAt(now());
+    }
+
     long databaseClockSetBackAt() {
         return databaseClockSetBackAt;
     }

@@ -166,13 +166,10 @@ final class StatusChecker {
                 .filter(InstanceStatus::mayTakeOver)
                 .map(InstanceStatus::instance)
                 .toList();
-        // After the clock is set back, a former leader's heartbeats can appear to precede its last renewal.
-        boolean listsAll = running.stream()
-                .filter(id -> !standbys.contains(id))
-                .allMatch(id ->
-                        simulation.stores().leadershipStore().termExpiredAt(id).isPresent() && clockWasSetBackSince(0));
-        boolean listsNoOthers = running.containsAll(standbys)
-                || clockWasSetBackSince(0)
+
+        boolean listsAll =
+                running.stream().filter(id -> !standbys.contains(id)).allMatch(id -> heartbeatsMayPrecedeRenewal(id));
+        boolean listsNoOthers = standbys.stream().allMatch(id -> running.contains(id) || heartbeatMayLookRecent(id))
                 || simulation.excuses(
                         Exemption.STATUS_OF_EARLIER_RELEASE,
                         !simulation.stores().statusEvidence().hasFrequentHeartbeats());
@@ -185,6 +182,26 @@ final class StatusChecker {
                 Invariant.STATUS_RECOVERS,
                 "the leader is " + leader + " and the standbys are " + running,
                 status);
+    }
+
+    /** Returns whether the clock was set back, and is still not a TTL past the expiry of the instance's last term. */
+    private boolean heartbeatsMayPrecedeRenewal(String id) {
+        long ttlAgo =
+                simulation.stores().databaseTime() - parameters.longestTtl().toNanos();
+        return simulation
+                        .stores()
+                        .leadershipStore()
+                        .termExpiredAt(id)
+                        .filter(at -> at - ttlAgo > 0)
+                        .isPresent()
+                && clockWasSetBackSince(0);
+    }
+
+    /** Returns whether the instance is dead, and the clock was set back after its last heartbeat. */
+    private boolean heartbeatMayLookRecent(String id) {
+        var instance = findInstance(id);
+        return !instance.isRunning()
+                && clockWasSetBackSince(simulation.stores().statusEvidence().lastHeartbeatAt(instance));
     }
 
     /** Only work that has really failed may be reported as failing. {@link #requireWorkRecovery} limits the time. */
@@ -204,9 +221,8 @@ final class StatusChecker {
         return problems.equals(List.of(Problem.WORK_FAILING))
                 || (problems.equals(List.of(Problem.WORK_FAILING, Problem.STANDBY_STORE_ERROR))
                         && requireNonNull(status.instances()).stream()
-                                .noneMatch(it -> it.storeError() != null
-                                        && findInstance(it.instance()).isRunning())
-                        && clockWasSetBackSince(0));
+                                .filter(it -> it.storeError() != null)
+                                .allMatch(it -> heartbeatMayLookRecent(it.instance())));
     }
 
     /**
