@@ -60,8 +60,9 @@ UPDATE leadership l
 --
 -- An inherited row is claimed after its wait, unless the witness matches, in which case the candidate can confirm the
 -- timeline instead. The skip counts from the row, not from the term in Redis, which may itself include a skip.
--- Otherwise, a later promotion that finds only the row could issue a lower term. In maintenance mode, the holder of an
--- inherited row may claim it, because it would have resumed its term if there had been no promotion.
+-- Otherwise, a later promotion that finds only the row could issue a lower term.
+--
+-- In maintenance mode, only the instance that the row names may claim a term that expired without a release.
 WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
 server AS MATERIALIZED (SELECT CASE WHEN :reads_timeline THEN incumbent_timeline() END AS current_timeline),
 cordon AS MATERIALIZED (
@@ -100,8 +101,7 @@ claimed AS (
                 WHEN l.released_at IS NOT NULL AND NOT coalesce(
                          l.successor <> excluded.instance AND l.reservation < interval '1 minute'
                          AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation, false)
-                  OR (l.paused_by IS NULL OR l.instance = excluded.instance AND l.timeline <> excluded.timeline)
-                     AND l.expires_at <= excluded.elected_at
+                  OR (l.paused_by IS NULL OR l.instance = excluded.instance) AND l.expires_at <= excluded.elected_at
                 THEN pg_try_advisory_xact_lock(hashtextextended(l.group_name, 'leadership'::regclass::oid::bigint)) END
     RETURNING l.*),
 closed AS (
@@ -238,6 +238,9 @@ confirmed AS (
               AND i.instance = :instance AND :candidacy = 'standing'
               FOR UPDATE OF i SKIP LOCKED))
 SELECT CASE WHEN EXISTS (SELECT FROM leader) THEN 'HELD'
+            WHEN EXISTS (SELECT FROM leadership WHERE group_name = :group_name AND paused_by IS NOT NULL
+                                                  AND released_at IS NULL AND instance <> :instance)
+            THEN 'PAUSED'
             WHEN EXISTS (SELECT FROM leadership
                           WHERE group_name = :group_name AND promotion_seen_at + promotion_wait > clock_timestamp())
             THEN 'INHERITED' ELSE 'FREE' END AS state;

@@ -42,8 +42,8 @@ final class ProgramLog {
             case ProgramCommand.ExitAfterFailure failure ->
                 LOG.warn(LogMessage.of("exiting because the program has failed").with("status", failure.exitCode()));
             case ProgramCommand.ReportRestartInPlace _ ->
-                LOG.warn("restarting the program in place, because a store outage, maintenance mode or a cordon could"
-                        + " prevent an election");
+                LOG.warn("restarting the program in place, because a store outage, a failed login, maintenance mode or"
+                        + " a cordon could prevent an election");
             case ProgramCommand.ReportHistoryTimeout(var waited) ->
                 LOG.warn("PostgreSQL did not return the program's exit history within " + DurationText.of(waited)
                         + "; starting the program anyway");

@@ -258,6 +258,13 @@ public final class ProgramLoop {
             case ProgramCommand.ReportFailure(var failure, boolean restarts) ->
                 records.work().reportFailure(failure, restarts);
             case ProgramCommand.RequestHandover _ -> records.work().requestHandover();
+            case ProgramCommand.OfferTerm(var term) -> {
+                var _ = failover.offerTerm(term).thenRun(() -> submit(() -> apply(new ProgramEvent.OfferEnded(term))));
+            }
+            case ProgramCommand.TestLogin _ -> {
+                var _ = failover.testLogin()
+                        .thenAccept(passed -> submit(() -> apply(new ProgramEvent.LoginTested(passed))));
+            }
             case ProgramCommand.ReportOverrun(var term) -> records.work().reportOverrun(term);
             case ProgramCommand.RecordRun(var extension) ->
                 query(() -> records.runs().recordRun(extension));

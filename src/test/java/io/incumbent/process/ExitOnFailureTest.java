@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
 import io.incumbent.stores.NeedsProcesses;
+import io.incumbent.stores.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,21 @@ class ExitOnFailureTest {
             leader.awaitLog("began in 1");
 
             group.post(leader, "/leadership/pause", Map.of()).then().statusCode(200);
+            fail();
+
+            leader.awaitLog("(?s)began in 1.*in place.*began in 1");
+        }
+    }
+
+    /** Open connections keep working, so the renewals show no problem. */
+    @Test
+    void restartsInPlaceWhenNoInstanceCanLogIn() throws Exception {
+        try (var group = new OperatedGroup(directory, "redis", InstanceCluster.STABLE_TIMINGS)) {
+            var leader = start(group);
+            leader.awaitLog("began in 1");
+            group.awaitStandby(start(group));
+
+            PostgresServer.execute(group.postgres.url(), "ALTER ROLE application NOLOGIN");
             fail();
 
             leader.awaitLog("(?s)began in 1.*in place.*began in 1");

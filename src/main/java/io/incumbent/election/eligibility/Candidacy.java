@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param reasons why this instance must not take over from a leader, with the highest precedence first
  * @param awaitingSuccessor whether it has handed over its latest term, and no other instance has taken over yet
  * @param pause the maintenance mode that the latest poll has read
+ * @param refusedByPause whether maintenance mode reserves the expired term for the instance that holds it
  * @param defersToOtherDatabase whether it leaves the lease to a deployment that uses another database
  * @param storeError why it may be unable to use a store. This is only reported, because a leader's crash may resolve
  *     the error, for example by freeing a connection.
@@ -22,6 +23,7 @@ public record Candidacy(
         List<Ineligibility> reasons,
         boolean awaitingSuccessor,
         Optional<Pause> pause,
+        boolean refusedByPause,
         boolean defersToOtherDatabase,
         Optional<StoreError> storeError) {
 
@@ -29,7 +31,7 @@ public record Candidacy(
     public static final String STANDING = "standing";
 
     public boolean mayBid() {
-        return forElection().isEmpty();
+        return forElection().isEmpty() && !refusedByPause;
     }
 
     /**

@@ -48,6 +48,7 @@ public final class Eligibility {
     private volatile Map<Source, Ineligibility> reasons = Map.of();
     private volatile boolean awaitingSuccessor;
     private volatile Optional<Pause> pause = Optional.empty();
+    private volatile boolean refusedByPause;
     private volatile boolean defersToOtherDatabase;
     private final Map<Target, StoreError> storeErrors = new ConcurrentSkipListMap<>();
     private final AtomicLong version = new AtomicLong();
@@ -93,7 +94,7 @@ public final class Eligibility {
         var valid =
                 reasons.values().stream().filter(reason -> !hasExpired(reason)).toList();
         var storeError = storeErrors.values().stream().findFirst();
-        return new Candidacy(valid, awaitingSuccessor, pause, defersToOtherDatabase, storeError);
+        return new Candidacy(valid, awaitingSuccessor, pause, refusedByPause, defersToOtherDatabase, storeError);
     }
 
     private boolean hasExpired(Ineligibility reason) {
@@ -107,6 +108,15 @@ public final class Eligibility {
 
     public void setPause(Optional<Pause> current) {
         pause = current;
+    }
+
+    /** Makes this instance bid as soon as the refusal ends. Only the election thread may call this. */
+    public void setRefusedByPause(boolean refused) {
+        boolean ended = refusedByPause && !refused;
+        refusedByPause = refused;
+        if (ended) {
+            inbox.accept(Event.bidNow());
+        }
     }
 
     public void setDefersToOtherDatabase(boolean defers) {

@@ -1,6 +1,6 @@
 /**
- * Decides whether this instance may bid, and whether a leader may hand over to it. Start with {@code Candidacy}, the one
- * value that answers these questions, and its owner {@code Eligibility}.
+ * Decides whether this instance may bid, and whether a leader may hand over to it. Start with {@code Candidacy}, the
+ * one value that answers these questions, and its owner {@code Eligibility}.
  *
  * <p>To add a reason, add a record to {@code Ineligibility} and report it from the component that detects it.
  * {@code Advertisement} holds what this instance publishes to the others.

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * Applies the operator commands that {@link GroupPoller} reads.
  *
  * <p>Maintenance mode and cordons are enforced by the claim statement, which reads their current state from PostgreSQL.
- * The cached maintenance mode is therefore only reported, and the cached cordon only keeps this instance from bidding.
+ * The cached values only keep this instance from futile actions, such as a bid despite a cordon.
  */
 public final class CommandHandler {
 

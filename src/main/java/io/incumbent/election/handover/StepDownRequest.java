@@ -50,6 +50,11 @@ record StepDownRequest(
         return voluntary(reason, term, Optional.empty());
     }
 
+    /** Returns the request for a leader whose program has to wait for its restart delay. */
+    static StepDownRequest delayedStart(Term term, String successor) {
+        return voluntary(EndReason.FAILED, term, Optional.of(successor));
+    }
+
     /** Returns the request to hand over to an instance of higher priority. */
     static StepDownRequest failback(Term term, String successor) {
         return voluntary(EndReason.FAILBACK, term, Optional.of(successor));

@@ -121,18 +121,8 @@ public final class CommandExecutor implements Consumer<Command> {
                         result -> new Event.Verified(bid, result.orElse(new VerifyResponse.Failed())));
             case Command.Drain(var bid, var timeout) ->
                 fencedWork.drain(timeout, () -> inbox.accept(new Event.Drained(bid)));
-            case Command.ReleaseTerm(var bid, var reason, var successor, var timeout) ->
-                releases.start(
-                        CallKind.TERM,
-                        timeout,
-                        Executors.callable(() -> stores.terms().release(bid, reason, successor), /* result= */ true),
-                        new Event.TermReleased(bid));
-            case Command.ReleaseLease(var bid, var successor, var timeout) ->
-                releases.start(
-                        CallKind.LEASE,
-                        timeout,
-                        () -> stores.lease().release(bid, successor, timeout),
-                        new Event.LeaseReleased(bid));
+            case Command.ReleaseTerm release -> releases.start(release);
+            case Command.ReleaseLease release -> releases.start(release);
         }
     }
 

@@ -1,58 +1,63 @@
 package io.incumbent.election.loop;
 
+import io.incumbent.election.Bid;
+import io.incumbent.election.EndReason;
+import io.incumbent.election.loop.ReleaseQueue.Release;
+import io.incumbent.election.protocol.Command;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.store.StoreCalls;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Sends the releases of terms and leases, and retries each for up to one TTL until its store confirms it. The election
- * waits only for the first attempt. Without retries, a brief stall of a store would leave behind an unused term or
- * lease, which would block every election until it expires.
+ * Sends the releases of terms and leases, and retries each until its store confirms it. The election waits only for the
+ * first attempt. Without retries, a brief stall of a store would leave behind an unused term or lease, which would
+ * block every election until it expires.
+ *
+ * <p>The release of a lease is given up once the lease has expired. The release of a term is never given up, because
+ * in maintenance mode, an expired term still blocks every other instance. This instance does not bid meanwhile.
  *
  * <p>A release names its bid, so it is safe for a retry to be late or redundant. This class is thread-safe.
  */
 public final class Releases implements TransitionListener {
 
     /**
-     * The delay before each retry, which starts over whenever a store does not confirm a release. It equals the
-     * shortest backoff between bids, so retries add no load while new bids keep ending in unconfirmed releases.
+     * How many lease releases are kept for retries. Any further one is attempted only once. During an outage, every bid
+     * ends in a failed release, and the earliest bids are the most likely to hold the lease.
      */
-    private static final Duration RETRY_DELAY = Duration.ofMillis(600);
-
-    /**
-     * How many releases are kept for retries. Any further release is attempted only once. During an outage, every bid
-     * ends in a failed release, and the earliest bids are the most likely to hold a lease or term.
-     */
-    private static final int MAX_UNCONFIRMED = 4;
-
-    private record Release(CallKind kind, Callable<?> call, Deadline giveUpAt) {}
+    private static final int MAX_LEASE_RELEASES = 4;
 
     private final Timing timing;
     private final Ticker ticker;
-    private final StoreCalls calls;
+    private final ElectionStores stores;
     private final Consumer<Event> inbox;
 
-    // The following fields are guarded by this. The releases are in the order of their first attempts.
-    private final List<Release> unconfirmed = new ArrayList<>();
+    // The following fields are guarded by this.
+    private final ReleaseQueue terms = new ReleaseQueue();
+    private final ReleaseQueue leases = new ReleaseQueue();
     private CompletableFuture<Boolean> finished = CompletableFuture.completedFuture(true);
-    private Optional<Deadline> retryAt = Optional.empty();
 
-    public Releases(Timing timing, Ticker ticker, StoreCalls calls, Consumer<Event> inbox) {
+    /** After an outage, the standbys may first have to retry releases of their own, so a former leader waits. */
+    private Optional<Deadline> standbysFirstUntil = Optional.empty();
+
+    /** The latest bid that has released a term in which it was the leader. */
+    private volatile Optional<Bid> formerLeader = Optional.empty();
+
+    public Releases(Timing timing, Ticker ticker, ElectionStores stores, Consumer<Event> inbox) {
         this.timing = timing;
         this.ticker = ticker;
-        this.calls = calls;
+        this.stores = stores;
         this.inbox = inbox;
     }
 
@@ -61,70 +66,112 @@ public final class Releases implements TransitionListener {
         return finished;
     }
 
-    /** Starts a release, and sends the event to the election when the first attempt has succeeded or failed. */
-    void start(CallKind kind, Duration timeout, Callable<?> call, Event attempted) {
-        var release = new Release(kind, call, Deadline.after(timing.ttl(), ticker.nanos()));
-        add(release);
-        calls.submit(kind, timeout, call, response -> {
-            onAttempted(release, response.isPresent(), /* isRetry= */ false);
-            inbox.accept(attempted);
-        });
+    /** Starts the release, and notifies the election when the first attempt has succeeded or failed. */
+    void start(Command.ReleaseTerm command) {
+        var bid = command.bid();
+        if (command.reason() != EndReason.UNVERIFIED && command.reason() != EndReason.SUPERSEDED) {
+            formerLeader = Optional.of(bid);
+        }
+        // After a long outage, the successor is no more likely to bid first than any other standby.
+        var nominationEnd = Deadline.after(timing.ttl(), ticker.nanos());
+        Runnable call = () -> stores.terms()
+                .release(
+                        bid,
+                        command.reason(),
+                        command.successor().filter(_ -> !nominationEnd.hasPassed(ticker.nanos())));
+        var release = new Release(bid, Executors.callable(call, /* result= */ true), Optional.empty());
+        add(terms, release);
+        send(terms, release, command.timeout(), /* isRetry= */ false, _ -> inbox.accept(new Event.TermReleased(bid)));
+    }
+
+    void start(Command.ReleaseLease command) {
+        var bid = command.bid();
+        var expiry = Deadline.after(timing.ttl(), ticker.nanos());
+        var release = new Release(bid, () -> releaseLease(command), Optional.of(expiry));
+        add(leases, release);
+        send(leases, release, command.timeout(), /* isRetry= */ false, _ -> inbox.accept(new Event.LeaseReleased(bid)));
+    }
+
+    /** The store notifies the standbys only if the bid still holds the lease, but the term may have outlasted it. */
+    private boolean releaseLease(Command.ReleaseLease command) {
+        boolean held = stores.lease().release(command.bid(), command.successor(), command.timeout());
+        if (!held && formerLeader.equals(Optional.of(command.bid()))) {
+            stores.lease().publish(new Notification.TermReleased(command.bid()), command.timeout());
+        }
+        return held;
+    }
+
+    @Override
+    public synchronized boolean allowsBid(long now) {
+        return terms.size() == 0 && !Deadline.isPending(standbysFirstUntil, now);
     }
 
     @Override
     public synchronized Optional<Deadline> wakeAt(Role role, long now) {
-        return retryAt;
+        return Stream.concat(terms.retryAt().stream(), leases.retryAt().stream())
+                .reduce(Deadline::earlier);
     }
 
-    /** Starts a due retry, even after the instance has left the election, until the election thread stops. */
+    /** Starts the due retries, even after the instance has left the election, until the election thread stops. */
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
-        takeDue(now).ifPresent(this::retry);
+        takeDue(terms, now).ifPresent(this::retryTerm);
+        takeDue(leases, now).ifPresent(this::retryLease);
     }
 
-    private void retry(Release release) {
-        calls.submit(release.kind(), timing.callTimeout(), release.call(), response -> {
-            onAttempted(release, response.isPresent(), /* isRetry= */ true);
-            inbox.accept(new Event.Tick()); // The election loop has to schedule the next retry.
+    private void retryTerm(Release release) {
+        send(
+                terms,
+                release,
+                timing.callTimeout(),
+                /* isRetry= */ true,
+                confirmed -> {
+                    if (confirmed) { // The lease was released long ago, so the standbys need a notification of their
+                        // own.
+                        stores.publish(new Notification.TermReleased(release.bid()));
+                    }
+                    // Either event also makes the election loop schedule the next retry.
+                    inbox.accept(confirmed ? Event.bidNow() : new Event.Tick());
+                });
+    }
+
+    private void retryLease(Release release) {
+        send(leases, release, timing.callTimeout(), /* isRetry= */ true, _ -> inbox.accept(new Event.Tick()));
+    }
+
+    private void send(ReleaseQueue queue, Release release, Duration timeout, boolean isRetry, Consumer<Boolean> then) {
+        stores.calls().submit(queue == terms ? CallKind.TERM : CallKind.LEASE, timeout, release.call(), response -> {
+            onAttempted(queue, release, response.isPresent(), isRetry);
+            then.accept(response.isPresent());
         });
     }
 
-    private synchronized void add(Release release) {
-        if (unconfirmed.isEmpty()) {
+    private synchronized void add(ReleaseQueue queue, Release release) {
+        if (finished.isDone()) {
             finished = new CompletableFuture<>();
         }
-        if (unconfirmed.size() < MAX_UNCONFIRMED) {
-            unconfirmed.add(release);
+        if (queue == terms || queue.size() < MAX_LEASE_RELEASES) {
+            queue.add(release);
         }
     }
 
-    /**
-     * Returns the oldest release if a retry is due. The others can wait, because an election needs both stores and so
-     * cannot succeed while the store of the oldest release is failing.
-     */
-    private synchronized Optional<Release> takeDue(long now) {
-        if (!Deadline.isDue(retryAt, now)) {
-            return Optional.empty();
-        }
-        retryAt = Optional.empty();
-        unconfirmed.removeIf(release -> release.giveUpAt().hasPassed(now));
+    private synchronized Optional<Release> takeDue(ReleaseQueue queue, long now) {
+        var due = queue.takeDue(now);
         finishIfNoneLeft();
-        return unconfirmed.stream().findFirst();
+        return due;
     }
 
-    private synchronized void onAttempted(Release release, boolean confirmed, boolean isRetry) {
-        if (confirmed) {
-            unconfirmed.remove(release);
-        }
-        if (isRetry || !confirmed) { // Even after a confirmed retry, the next oldest release needs its retry.
-            retryAt = Optional.of(Deadline.after(RETRY_DELAY, ticker.nanos()));
+    private synchronized void onAttempted(ReleaseQueue queue, Release release, boolean confirmed, boolean isRetry) {
+        long now = ticker.nanos();
+        queue.onAttempted(release, confirmed, isRetry, now);
+        if (queue == terms && confirmed && isRetry && formerLeader.equals(Optional.of(release.bid()))) {
+            standbysFirstUntil = Optional.of(Deadline.after(timing.callTimeout().plus(ReleaseQueue.RETRY_DELAY), now));
         }
         finishIfNoneLeft();
     }
 
     private void finishIfNoneLeft() {
-        if (unconfirmed.isEmpty()) {
-            retryAt = Optional.empty();
+        if (terms.size() == 0 && leases.size() == 0) {
             finished.complete(true);
         }
     }

@@ -5,6 +5,8 @@ import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.logging.Diagnosis;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -15,6 +17,15 @@ import java.util.function.Supplier;
  * @param lockBlocker describes a transaction that holds a lock that this instance needs, and cannot be ended
  */
 public record StoreAccess(ElectionStores stores, Supplier<Optional<Diagnosis>> lockBlocker) {
+
+    /** Returns whether both tests pass. */
+    public CompletionStage<Boolean> testBoth() {
+        var lease = new CompletableFuture<Boolean>();
+        var term = new CompletableFuture<Boolean>();
+        testLease(error -> lease.complete(error.isEmpty()));
+        testTerm(error -> term.complete(error.isEmpty()));
+        return lease.thenCombine(term, Boolean::logicalAnd);
+    }
 
     void testLease(Consumer<Optional<String>> callback) {
         stores.calls().check(CallKind.LEASE, timeout(), () -> stores.lease().checkAccess(timeout()), callback);

@@ -75,7 +75,7 @@ final class LeadershipMeters {
                 case TermResponse.Rejected _ -> renewals("postgres", "refused").increment();
                 case TermResponse.Failed _ -> renewals("postgres", "unanswered").increment();
                 // This is a late response to the original claim, so it does not count as a renewal.
-                case TermResponse.Reserved _, TermResponse.Cordoned _ -> {}
+                case TermResponse.Reserved _, TermResponse.Cordoned _, TermResponse.Paused _ -> {}
                 // PostgreSQL was promoted. The leader either repeats the renewal immediately or steps down.
                 case TermResponse.Inherited _ -> {}
             }

@@ -54,9 +54,6 @@ record LeadershipTable(
     private static final SqlStatement READ = SqlStatement.load(FILE, "read").expendable();
     private static final SqlStatement RELEASE = SqlStatement.load(FILE, "release");
 
-    /** How long to wait before retrying a claim that was rejected because of maintenance mode. */
-    private static final Duration PAUSED_RETRY_DELAY = Duration.ofSeconds(1);
-
     private static final TermResponse.Rejected REJECTED_WITHOUT_HOLDER =
             new TermResponse.Rejected(Optional.empty(), Duration.ZERO);
 
@@ -119,13 +116,11 @@ record LeadershipTable(
         if (successor != null && !successor.equals(identity.instance())) {
             return new TermResponse.Reserved(Duration.ofMillis(result.getLong("reserved_millis")));
         }
-        // Maintenance mode blocks only a failover, which is the takeover of a term that was not released. An instance
-        // that reclaims its own row after a promotion is not failing over.
-        boolean ledBeforePromotion =
-                isInherited(result) && row.get().record().instance().equals(identity.instance());
-        boolean isFailover = successor == null && !row.get().released() && !ledBeforePromotion;
+        // Maintenance mode blocks only a failover, which is the takeover of another instance's unreleased term.
+        boolean isFailover =
+                !row.get().released() && !row.get().record().instance().equals(identity.instance());
         if (isFailover && result.getBoolean("paused")) {
-            return new TermResponse.Reserved(PAUSED_RETRY_DELAY);
+            return new TermResponse.Paused();
         }
         return isInherited(result)
                 ? toInherited(result, Duration.ofMillis(result.getLong("wait_millis")))

@@ -171,6 +171,8 @@ record CandidateTransitions(
                     case TermResponse.Inherited inherited -> Step.to(waitAfterPromotion(claiming, inherited, now));
                     // The instance did not know about the cordon when it bid. Release the lease for another standby.
                     case TermResponse.Cordoned() -> stepDownTransitions.abandonCandidacy(role, now);
+                    // Only the holder of the term can become the leader, and it needs the lease for that.
+                    case TermResponse.Paused() -> stepDownTransitions.abandonCandidacy(role, now);
                 };
             case Bidding _, Verifying _ -> Step.to(role);
         };

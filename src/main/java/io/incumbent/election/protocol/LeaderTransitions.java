@@ -233,7 +233,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             }
             case TermResponse.Rejected _ -> onContradicted(role, now);
             // These are late responses to the original claim.
-            case TermResponse.Reserved _, TermResponse.Cordoned _ -> Step.to(role);
+            case TermResponse.Reserved _, TermResponse.Cordoned _, TermResponse.Paused _ -> Step.to(role);
             case TermResponse.Failed _, TermResponse.Inherited _
             when isOvertaken(role.renewals().term(), role.termTrust(), sentAt) -> Step.to(role);
             // PromotionTransitions decides whether the term can continue.

@@ -6,6 +6,8 @@ public enum ReadResponse {
     FREE,
     /** The term is free, but a claim may have to wait because PostgreSQL has been promoted. */
     INHERITED,
+    /** Another instance's term has expired without a release, and maintenance mode would reject a claim. */
+    PAUSED,
     /** The store did not respond. */
     FAILED
 }

@@ -35,6 +35,12 @@ public sealed interface TermResponse {
     /** An operator has cordoned this instance, so it may not claim a term. Only a claim can get this response. */
     record Cordoned() implements TermResponse {}
 
+    /**
+     * The group is in maintenance mode, and another instance's term has expired without a release. Only a claim can get
+     * this response.
+     */
+    record Paused() implements TermResponse {}
+
     /** There was no response. The request may still have taken effect. */
     record Failed() implements TermResponse {}
 }

@@ -217,10 +217,13 @@
  *   <li>Release the lease and notify the other instances.
  * </ol>
  *
- * <p>A failed step does not prevent the next one, and the coordinator retries a failed release in the background. Each
- * release identifies its own bid and depends on no other state, so it cannot affect a successor and cannot be skipped
- * because a flag was cleared too early. A grant that arrives for an abandoned bid is released immediately. A request
- * can also reach a store after its own release, so both stores remember released bids and never grant them again.
+ * <p>A failed step does not prevent the next one, and the coordinator retries a failed release in the background. It
+ * retries the release of a term until PostgreSQL confirms it, and does not bid meanwhile.
+ *
+ * <p>Each release identifies its own bid and depends on no other state, so it cannot affect a successor and cannot be
+ * skipped because a flag was cleared too early. A grant that arrives for an abandoned bid is released immediately. A
+ * request can also reach a store after its own release, so both stores remember released bids and never grant them
+ * again.
  *
  * <h2>Handover</h2>
  *
@@ -231,6 +234,15 @@
  *
  * <p>A reservation with more time remaining than its original length is void, because a clock must have jumped back. If
  * the successor is not the leader by the end of the reservation, the election is open to all instances.
+ *
+ * <h2>Maintenance mode</h2>
+ *
+ * <p>PostgreSQL rejects a claim with {@link TermResponse.Paused} if the term has expired without a release, unless the
+ * row names the claiming instance. Renewals and claims after a release are not affected.
+ *
+ * <p>The holder needs the lease to resume. A rejected candidate therefore releases the lease at once, and only probes
+ * while its reads of the term return {@link ReadResponse#PAUSED}. A resume and every release of a term are announced,
+ * and make it read again.
  *
  * <h2>Failure modes</h2>
  *

@@ -19,6 +19,9 @@ public sealed interface Notification {
     /** The leader has begun to release its term without a successor, so an election is about to follow. */
     record ReleaseAnnounced() implements Notification {}
 
+    /** A term has been released, and no release of the lease notifies the standbys of that. */
+    record TermReleased(Bid bid) implements Notification {}
+
     /** An operator has issued a command. */
     record CommandIssued() implements Notification {}
 
@@ -82,6 +85,7 @@ public sealed interface Notification {
     default String text() {
         return switch (this) {
             case StepDownAnnounced(var bid) -> "leaving " + bid;
+            case TermReleased(var bid) -> "released " + bid;
             case ReleaseAnnounced() -> RELEASE_ANNOUNCED_TEXT;
             case CommandIssued() -> COMMAND_ISSUED_TEXT;
             case ConsentRequested() -> CONSENT_REQUESTED_TEXT;
@@ -92,7 +96,7 @@ public sealed interface Notification {
 
     /**
      * Parses a notification, or returns empty for any other text, to which a standby reacts by bidding. That includes
-     * the text of {@link StepDownAnnounced}, because bidding is how a standby confirms its availability.
+     * {@link TermReleased}, and also {@link StepDownAnnounced}, because a standby confirms its availability by bidding.
      */
     static Optional<Notification> parse(String text) {
         return switch (text) {

@@ -27,6 +27,7 @@ import io.incumbent.election.loop.InstanceHeartbeat;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.NotificationDispatcher;
 import io.incumbent.election.loop.NotificationSubscription;
+import io.incumbent.election.loop.PauseRefusal;
 import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.loop.Releases;
@@ -89,7 +90,7 @@ public final class ElectionFactory {
         var preparation = new ClaimPreparation(stores, threads);
         var consentCalls = backend.consents().map(it -> new ConsentCalls(stores, it, preparation, inbox));
         var departure = new DepartureNotice(identity, timing, currentRole, consentCalls);
-        var releases = new Releases(timing, ticker, calls, inbox);
+        var releases = new Releases(timing, ticker, stores, inbox);
         var handover = new Handover(
                 identity,
                 timing,
@@ -114,9 +115,10 @@ public final class ElectionFactory {
         var failingLeader = new FailingLeader(eligibility, timing, settings.healthBackoff(), threads, handover);
 
         var operators = new CommandHandler(eligibility, inbox, stores, handover);
-        var programFailover = new FailedProgram(eligibility);
+        var programFailover = new FailedProgram(advertisement, timing, access, threads, handover);
         PollListener updateEligibility = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());
-        var pollListeners = new ArrayList<>(List.of(updateEligibility, precedence, failingLeader));
+        // The first update of the eligibility lets a program start, which needs the standbys of the same poll.
+        var pollListeners = new ArrayList<>(List.of(programFailover, updateEligibility, precedence, failingLeader));
         settings.failbackDelay()
                 .ifPresent(delay -> pollListeners.add(new Failback(delay, timing, advertisement.priority(), handover)));
         var outlook = backend.consents().map(it -> new RideThroughOutlook(timing, it.replicas(), calls, advertisement));
@@ -136,7 +138,8 @@ public final class ElectionFactory {
 
         // The listeners, in the order in which they are called. The notifier precedes the logs, so that slow console
         // output cannot delay the reaction to a lost leadership.
-        var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence, releases));
+        var listeners = new ArrayList<>(List.of(
+                handoverWindow, diagnosis, notifier, handover, precedence, releases, new PauseRefusal(eligibility)));
         // EarlyLogin announces that the term is being released. Without Redis, the announcement would use the same
         // connection as the release and delay it.
         if (settings.leaseStore() == LeaseStoreType.REDIS) {

@@ -108,6 +108,8 @@ public record JobLifecycle(
                     ProgramEvent.Unhealthy _,
                     ProgramEvent.StoppedUnhealthy _,
                     ProgramEvent.NoSuccessor _,
+                    ProgramEvent.LoginTested _,
+                    ProgramEvent.OfferEnded _,
                     ProgramEvent.Exited _,
                     ProgramEvent.ResultRecorded _ -> to(waiting, goal);
         };
@@ -189,6 +191,7 @@ public record JobLifecycle(
             // The job is gone. A long-running program would wait for its next start, but a job has none.
             case ProgramState.Idle _,
                     ProgramState.ReadingHistory _,
+                    ProgramState.Offering _,
                     ProgramState.Failed _,
                     ProgramState.Finished _,
                     JobPhase _ -> recordResult(run, result, step, goal, now);

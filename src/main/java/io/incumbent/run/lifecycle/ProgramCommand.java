@@ -51,6 +51,12 @@ public sealed interface ProgramCommand {
     /** Asks the leader to hand over because of the failure that was just reported. */
     record RequestHandover(int exitCode) implements ProgramCommand {}
 
+    /** Hands over during the restart delay, if a standby could start the program right away. */
+    record OfferTerm(Term term) implements ProgramCommand {}
+
+    /** Tests whether a restarted process could log in to both stores. */
+    record TestLogin() implements ProgramCommand {}
+
     /** Reports that a failed program is restarted in place, because no other leader could be elected. */
     record ReportRestartInPlace() implements ProgramCommand {}
 

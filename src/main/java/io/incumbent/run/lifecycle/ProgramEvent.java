@@ -55,9 +55,15 @@ public sealed interface ProgramEvent {
                 return Optional.of(new NoSuccessor(/* canElect= */ false));
             }
 
-            return work.awaitsHandover() ? Optional.empty() : Optional.of(new NoSuccessor(failover.canRejoin()));
+            return work.awaitsHandover() ? Optional.empty() : Optional.of(new NoSuccessor(failover.mayRejoin()));
         }
     }
+
+    /** The response to {@link ProgramCommand.TestLogin}. */
+    record LoginTested(boolean passed) implements ProgramEvent {}
+
+    /** The response to {@link ProgramCommand.OfferTerm}, whether or not a standby has taken over. */
+    record OfferEnded(Term term) implements ProgramEvent {}
 
     /** The response to {@link ProgramCommand.CountFailures}. */
     record FailuresCounted(Term term, RecentFailures failures) implements ProgramEvent {}

@@ -18,6 +18,7 @@ import io.incumbent.run.lifecycle.ProgramState.Finished;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import io.incumbent.run.lifecycle.ProgramState.Idle;
 import io.incumbent.run.lifecycle.ProgramState.Killing;
+import io.incumbent.run.lifecycle.ProgramState.Offering;
 import io.incumbent.run.lifecycle.ProgramState.Phase;
 import io.incumbent.run.lifecycle.ProgramState.ReadingHistory;
 import io.incumbent.run.lifecycle.ProgramState.Running;
@@ -60,6 +61,16 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
                         phase instanceof Failed failed && goal == Goal.RUN
                                 ? onNoSuccessor(failed, canElect, now)
                                 : to(phase);
+                    case ProgramEvent.LoginTested(boolean passed) ->
+                        phase instanceof Failed failed && failed.testsLogin()
+                                ? onLoginTested(failed, goal, passed)
+                                : to(phase);
+                    case ProgramEvent.OfferEnded(var term) ->
+                        to(
+                                phase instanceof Offering(var otherwise)
+                                                && otherwise.term().equals(term)
+                                        ? otherwise
+                                        : phase);
                     case Observed observed -> onObserved(phase, goal, observed, now);
                     case FailuresCounted(var term, var failures) ->
                         phase instanceof ReadingHistory reading
@@ -83,7 +94,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
             case Running running -> Optional.of(running.terminateAt());
             case Terminating terminating -> Optional.of(terminating.killAt());
             case Killing killing -> Optional.of(killing.retryAt());
-            case Idle _, Failed _, Finished _, Abandoned _, JobPhase _ -> Optional.empty();
+            case Idle _, Offering _, Failed _, Finished _, Abandoned _, JobPhase _ -> Optional.empty();
         };
     }
 
@@ -99,6 +110,8 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
                         ? prepareStart(term, RecentFailures.NONE)
                                 .precededBy(new ProgramCommand.ReportHistoryTimeout(ProgramPolicy.HISTORY_TIMEOUT))
                         : to(phase);
+            case Offering(var otherwise) ->
+                isForTerm(startable, otherwise.term()) ? to(phase) : cancelStart(goal, observed, now);
             case BackingOff(var term, var _, var _)
             when !isForTerm(startable, term) -> cancelStart(goal, observed, now);
             case BackingOff(var term, var failures, var startAt) ->
@@ -141,14 +154,25 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
     }
 
     private Failed failed(Term term, int exitCode, Phase restart, long now) {
-        return new Failed(term, exitCode, Deadline.after(policy.noticeTime(), now), restart);
+        return new Failed(term, exitCode, Deadline.after(policy.noticeTime(), now), restart, /* testsLogin= */ false);
     }
 
     private static Transition onNoSuccessor(Failed failed, boolean canElect, long now) {
         if (!canElect) { // If this instance exited, the group could not elect another leader.
             return to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
         }
-        return failed.exitAt().hasPassed(now) ? exitIncumbent(failed, /* termEnded= */ false) : to(failed);
+        return failed.exitAt().hasPassed(now) && !failed.testsLogin()
+                ? to(failed.testingLogin(true), new ProgramCommand.TestLogin())
+                : to(failed);
+    }
+
+    private static Transition onLoginTested(Failed failed, Goal goal, boolean passed) {
+        if (goal != Goal.RUN) { // A handover or a shutdown has begun. If it is abandoned, the test is repeated.
+            return to(failed.testingLogin(false));
+        }
+        return passed
+                ? exitIncumbent(failed, /* termEnded= */ false)
+                : to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
     }
 
     private static Transition exitIncumbent(Failed failed, boolean termEnded) {
@@ -172,8 +196,9 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
             return prepareStart(term, failures);
         }
         return to(
-                new BackingOff(term, failures, Deadline.after(delay, now)),
-                new ProgramCommand.ReportDelayedStart(failures.quickInARow(), delay));
+                new Offering(new BackingOff(term, failures, Deadline.after(delay, now))),
+                new ProgramCommand.ReportDelayedStart(failures.quickInARow(), delay),
+                new ProgramCommand.OfferTerm(term));
     }
 
     private static Transition prepareStart(Term term, RecentFailures failures) {

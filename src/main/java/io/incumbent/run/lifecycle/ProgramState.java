@@ -32,7 +32,16 @@ public record ProgramState(Phase phase, Goal goal) {
     }
 
     public sealed interface Phase
-            permits Idle, ReadingHistory, BackingOff, Starting, Active, Failed, Finished, Abandoned, JobPhase {}
+            permits Idle,
+                    ReadingHistory,
+                    Offering,
+                    BackingOff,
+                    Starting,
+                    Active,
+                    Failed,
+                    Finished,
+                    Abandoned,
+                    JobPhase {}
 
     /** A phase in which processes of the program may exist. */
     public sealed interface Active extends Phase {}
@@ -42,6 +51,12 @@ public record ProgramState(Phase phase, Goal goal) {
 
     /** Waiting to learn how the program exited in earlier terms. */
     public record ReadingHistory(Term term, Deadline timeoutAt) implements Phase {}
+
+    /**
+     * Waiting to learn whether a standby takes over during the restart backoff. The program does not start meanwhile,
+     * because another failure could end this process before a standby that gets no notifications has responded.
+     */
+    public record Offering(BackingOff otherwise) implements Phase {}
 
     /** Waiting for the restart backoff to end. */
     public record BackingOff(Term term, RecentFailures failures, Deadline startAt) implements Phase {}
@@ -76,8 +91,14 @@ public record ProgramState(Phase phase, Goal goal) {
      * @param exitAt the earliest time to exit if there is no successor. A store outage may have caused the failure, so
      *     the election has until then to notice an outage. If it does, the program is restarted in place instead.
      * @param restart the phase to continue with if the program has to be restarted in place after all
+     * @param testsLogin whether the exit only waits for {@link ProgramEvent.LoginTested}
      */
-    public record Failed(Term term, int exitCode, Deadline exitAt, Phase restart) implements Phase {}
+    public record Failed(Term term, int exitCode, Deadline exitAt, Phase restart, boolean testsLogin) implements Phase {
+
+        Failed testingLogin(boolean testing) {
+            return new Failed(term, exitCode, exitAt, restart, testing);
+        }
+    }
 
     /** The program is gone and will not start again. */
     public record Finished() implements Phase {}

@@ -119,7 +119,7 @@ class GroupPollerTest {
                 events::add,
                 stores,
                 new ClaimPreparation(stores, Threads.VIRTUAL),
-                new Releases(TIMING, ticker, stores.calls(), events::add),
+                new Releases(TIMING, ticker, stores, events::add),
                 Runnable::run);
         commandHandler = new CommandHandler(eligibility, events::add, stores, handover);
         return new GroupPoller(identity, TIMING, ticker, events::add, stores, handover, commandHandler, List.of());

@@ -363,14 +363,30 @@ public interface LeadershipStoreContract {
                 .isEqualTo(new Term(2));
 
         store.advanceTime(store.ttl());
-        assertThat(store.claim(OUR_NEXT_BID, Term.NONE)).as("expired").isInstanceOf(Reserved.class);
+        assertThat(store.claim(OUR_NEXT_BID, Term.NONE)).as("expired").isEqualTo(new TermResponse.Paused());
         assertThat(store.renew(THEIR_BID, new Term(2))).isInstanceOf(Granted.class);
         store.releaseCrashed(THEIR_BID.instance());
         store.advanceTime(store.ttl());
-        assertThat(store.claim(OUR_NEXT_BID, Term.NONE)).as("crashed").isInstanceOf(Reserved.class);
+        assertThat(store.claim(OUR_NEXT_BID, Term.NONE)).as("crashed").isEqualTo(new TermResponse.Paused());
 
         store.setPaused(false);
         assertThat(claimExpectingGrant(store, OUR_NEXT_BID, 0).term()).isEqualTo(new Term(3));
+    }
+
+    @Test
+    default void maintenanceModeLetsHolderClaimAgainAndTellsOtherInstances() {
+        var store = store();
+        claimExpectingGrant(store, OUR_BID, 0);
+        store.setPaused(true);
+        assertThat(store.read(THEIR_BID.instance())).isEqualTo(ReadResponse.HELD);
+
+        store.advanceTime(store.ttl());
+        assertThat(store.read(THEIR_BID.instance())).isEqualTo(ReadResponse.PAUSED);
+        assertThat(store.read(OUR_BID.instance())).isEqualTo(ReadResponse.FREE);
+        assertThat(claimExpectingGrant(store, OUR_NEXT_BID, 0).term()).isEqualTo(new Term(2));
+
+        store.release(OUR_NEXT_BID);
+        assertThat(store.read(THEIR_BID.instance())).isEqualTo(ReadResponse.FREE);
     }
 
     @Test

@@ -101,7 +101,7 @@ public interface PromotionContract {
         assertThat(store.claim(OUR_NEXT_BID, Term.NONE)).isInstanceOf(Inherited.class);
         store.advanceTime(store.ttl());
 
-        assertThat(store.claim(THEIR_BID, Term.NONE)).isInstanceOf(TermResponse.Reserved.class);
+        assertThat(store.claim(THEIR_BID, Term.NONE)).isEqualTo(new TermResponse.Paused());
         assertThat(term(store.claim(OUR_NEXT_BID, Term.NONE))).isEqualTo(1_000_001);
     }
 

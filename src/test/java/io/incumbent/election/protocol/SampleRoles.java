@@ -156,6 +156,10 @@ public final class SampleRoles {
         return new Event.TermResponded(bid, NOW, new TermResponse.Cordoned());
     }
 
+    static Event termPaused(Bid bid) {
+        return new Event.TermResponded(bid, NOW, new TermResponse.Paused());
+    }
+
     static Event termReserved(Bid bid, String remaining) {
         return new Event.TermResponded(bid, NOW, new TermResponse.Reserved(duration(remaining)));
     }

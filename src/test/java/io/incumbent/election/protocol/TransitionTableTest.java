@@ -1,6 +1,7 @@
 package io.incumbent.election.protocol;
 
 import static io.incumbent.election.protocol.SampleRoles.*;
+import static io.incumbent.election.protocol.SampleRoles.termPaused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
@@ -131,6 +132,7 @@ class TransitionTableTest {
         transition(CLAIMING, termRejected(OUR_BID, "1s"), "0s", Claiming.class);
         transition(CLAIMING, termReserved(OUR_BID, "2s"), "0s", Claiming.class);
         transition(CLAIMING, termCordoned(OUR_BID), "0s", SteppingDown.class, ReleaseTerm.class);
+        transition(CLAIMING, termPaused(OUR_BID), "0s", SteppingDown.class, ReleaseTerm.class);
         transition(CLAIMING, termFailed(OUR_BID), "0s", SteppingDown.class, ReleaseTerm.class);
         transition(RETRYING_CLAIM, new Tick(), "0.5s", Claiming.class, ClaimTerm.class);
         transition(RETRYING_CLAIM, new Tick(), "9s", SteppingDown.class, ReleaseTerm.class);
@@ -212,7 +214,12 @@ class TransitionTableTest {
                 termRead(OUR_BID),
                 leaseRead(OLD_BID),
                 termRead(OLD_BID));
-        addIgnoredEvents(LEADER, leaseReserved(OUR_BID, "2s"), termReserved(OUR_BID, "2s"), termCordoned(OUR_BID));
+        addIgnoredEvents(
+                LEADER,
+                leaseReserved(OUR_BID, "2s"),
+                termReserved(OUR_BID, "2s"),
+                termCordoned(OUR_BID),
+                termPaused(OUR_BID));
         transition(LEADER, leaseReadFailed(OUR_BID), "0s", Leader.class);
         transition(LEADER, termReadFailed(OUR_BID), "0s", Leader.class);
         transition(LEADER, new ClockJumped(), "0s", Leader.class);

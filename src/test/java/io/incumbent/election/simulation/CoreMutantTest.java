@@ -234,6 +234,18 @@ class CoreMutantTest {
                     "if (holds(",
                     Invariant.REQUESTED_STOP_IS_NO_FAILURE),
             new CoreMutant(
+                    "keeps the term during the restart delay",
+                    "handover/FailedProgram",
+                    "if (successor.isEmpty())",
+                    "if (successor.isEmpty() || true)",
+                    Invariant.P10_WORK_FAILS_OVER),
+            new CoreMutant(
+                    "exits although a new process could not log in",
+                    "loop/StoreAccess",
+                    "Boolean::logicalAnd",
+                    "Boolean::logicalOr",
+                    Invariant.FAILURE_PREVENTS_NO_ELECTION),
+            new CoreMutant(
                     "counts the requested stop of a program as a failure",
                     "run/lifecycle/ProgramLifecycle",
                     "case Running _, Terminating _, Killing _ -> unblocked;",
@@ -241,7 +253,8 @@ class CoreMutantTest {
                             + "new ProgramCommand.ReportFailure(WorkFailure.exited(stopped.term(), 1), false));",
                     Invariant.REQUESTED_STOP_IS_NO_FAILURE.name()));
 
-    static final List<CoreMutant> MUTANTS = Stream.of(GENERAL, RideThroughMutants.ALL, PromotionMutants.ALL)
+    static final List<CoreMutant> MUTANTS = Stream.of(
+                    GENERAL, RideThroughMutants.ALL, PromotionMutants.ALL, PauseMutants.ALL)
             .flatMap(List::stream)
             .toList();
 

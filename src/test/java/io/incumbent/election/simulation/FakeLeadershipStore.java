@@ -136,9 +136,9 @@ final class FakeLeadershipStore {
         long pauseReadTime = bug == PlantedBug.PAUSE_READ_BEFORE_A_WAIT ? realTime - 1_000_000_000 : realTime;
         boolean blockedByPause = bug == PlantedBug.PAUSE_BLOCKS_ALL_CLAIMS
                 ? !isReservedFor(bid)
-                : hasUnreleasedTerm() && !holdsInheritedRow(bid);
+                : hasUnreleasedTerm() && !namesInstance(bid.instance());
         if (blockedByPause && pausedAt.filter(at -> pauseReadTime - at >= 0).isPresent()) {
-            return new TermResponse.Reserved(Duration.ofSeconds(1));
+            return new TermResponse.Paused();
         }
         var waiting = inherited.filter(
                 it -> it.isHeldBy(bid) || !timeline.hasWaited(it.lineage, continuity.orElseThrow(), it.released));
@@ -168,18 +168,15 @@ final class FakeLeadershipStore {
     }
 
     /**
-     * Returns whether the bid may claim a term. While the election is paused, it may not replace another bid's
-     * unreleased term.
+     * Returns whether the bid may claim a term. While the election is paused, it may not replace another
+     * instance's unreleased term.
      */
     boolean mayClaim(Bid bid) {
-        return pausedAt.isEmpty()
-                || !hasUnreleasedTerm()
-                || (row != null && row.isHeldBy(bid))
-                || holdsInheritedRow(bid);
+        return pausedAt.isEmpty() || !hasUnreleasedTerm() || namesInstance(bid.instance());
     }
 
-    private boolean holdsInheritedRow(Bid bid) {
-        return row != null && row.record.instance().equals(bid.instance()) && timeline.isInherited(row.lineage);
+    private boolean namesInstance(String instance) {
+        return row != null && row.record.instance().equals(instance);
     }
 
     boolean hasUnreleasedTerm() {
@@ -235,6 +232,9 @@ final class FakeLeadershipStore {
         confirmStandby(reader, eligible, ttl);
         if (activeRow().isPresent()) {
             return ReadResponse.HELD;
+        }
+        if (pausedAt.isPresent() && hasUnreleasedTerm() && !namesInstance(reader)) {
+            return ReadResponse.PAUSED;
         }
         return row != null && timeline.remainingWait(row.lineage).isPositive()
                 ? ReadResponse.INHERITED

@@ -34,6 +34,7 @@ final class InvariantViolation extends Error {
         VERIFIED_BEFORE_TRUSTED,
         STEPS_DOWN_ON_HOLDER_MISMATCH,
         NO_FAILOVER_WHILE_PAUSED,
+        PAUSE_KEEPS_NO_LEADER_OUT,
         COMMAND_ENDS_ONLY_ITS_TERM,
         DRAINED_BEFORE_STEP_DOWN,
         WORK_RESUMED,

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Role.StepDownPhase;
 import io.incumbent.election.simulation.LeaseModes.Mode;
-import io.incumbent.election.simulation.SimulatedNetwork.Fate;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import java.time.Duration;
 import java.util.Optional;
@@ -121,18 +120,24 @@ class LostReleaseTest {
     }
 
     @Test
-    void retriesEndOnceTermHasExpired() {
+    void instanceDoesNotBidUntilReleaseOfItsTermIsConfirmed() {
         start(Mode.REDIS);
-        leader.handOver(FOREVER);
+        stepDown();
         stallDuringRelease(Store.POSTGRESQL, FOREVER);
 
-        simulation.runFor(Setup.TIMING.ttl());
+        assertThat(happensWithin(Duration.ofMinutes(1), () -> leader.role() instanceof Role.Claiming))
+                .isFalse();
+    }
 
-        simulation.network().intercept((sender, isRequest) -> {
-            assertThat(isRequest && sender == leader).as("another request").isFalse();
-            return Fate.NORMAL;
-        });
-        simulation.runFor(Setup.TIMING.ttl());
+    @Test
+    void unconfirmedReleaseOfTermDoesNotDelayReleaseOfLease() {
+        start(Mode.REDIS);
+        stepDown();
+        stallDuringRelease(Store.POSTGRESQL, FOREVER);
+        simulation.network().scheduleOutage(Store.REDIS, STALL);
+
+        assertThat(happensWithin(STALL_AND_ELECTION, () -> standby.role() instanceof Role.Claiming))
+                .isTrue();
     }
 
     @Test

@@ -5,11 +5,13 @@ import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.simulation.SimulationParameters.Feature;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -43,9 +45,13 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             inBothModes(mode -> Setup.of(mode, 2, 1, 0).withFailback(Duration.ofSeconds(3)));
     private static final Group LAST_PREFERRED =
             inBothModes(mode -> Setup.of(mode, 0, 1).withFailback(FAILBACK_DELAY));
+    private static final Group TWO_TO_FIVE = new Chosen(
+            Stream.concat(twoToFive(Mode.REDIS), twoToFive(Mode.POSTGRESQL)).toList());
+
     private static final List<Workload> NO_WORK = List.of(Workload.NONE);
     private static final List<Workload> ANY_WORK = List.of(Workload.NONE, Workload.SESSION, Workload.PROGRAM);
     private static final List<Workload> ANY_SESSION = List.of(Workload.REPORTING_SESSION);
+    private static final List<Workload> EXITING = List.of(Workload.PROGRAM, Workload.CONTAINER_PROGRAM);
     private static final List<Workload> CRASHING = List.of(Workload.PROGRAM, Workload.CRASHING_SESSION);
 
     private static final Predicate<SimulationParameters> REDIS = it -> it.mode() == Mode.REDIS;
@@ -54,6 +60,8 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static final Predicate<SimulationParameters> UNIQUE_IDS = REDIS.and(it -> !it.reusedIds());
     private static final Predicate<SimulationParameters> SWITCHING =
             uses(Feature.NONE).and(it -> it.mode() == Mode.SWITCHING && it.instanceCount() >= 3 && !it.restarts());
+    private static final Predicate<SimulationParameters> SWITCHING_SLOWLY = SWITCHING.and(
+            it -> !it.mixedTimings() && it.timing().renewInterval().toSeconds() >= 10);
     private static final Predicate<SimulationParameters> LOSSY_REDIS = REDIS.and(it -> it.hasUnreliableRedis());
     private static final Predicate<SimulationParameters> LOSSY_POSTGRESQL =
             PLAIN.and(it -> it.hasUnreliablePostgresql());
@@ -84,6 +92,15 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             directed("second-process", 10, RESTARTS, FaultScripts::startSecondProcesses),
             directed("reused-id", 10, SimulationParameters::reusedIds, FaultScripts::restartWithReleasedId),
             directed("maintenance", 10, uses(Feature.OPERATORS), FaultScripts::pauseElectionDuringClaim),
+            paused("paused-cut-off", 32, TWO_TO_FIVE, PauseScripts::cutOffLeader),
+            paused(
+                    "paused-promotion",
+                    16,
+                    new Chosen(twoToFive(Mode.REDIS).toList()),
+                    PauseScripts::promoteBeforeLeaderReconnects),
+            paused("paused-resume", 8, TWO_TO_FIVE, PauseScripts::resumeAfterCrash),
+            paused("paused-release", 8, TWO_TO_FIVE, PauseScripts::releaseExpiredTerm),
+            paused("paused-release-outage", 8, TWO_TO_FIVE, PauseScripts::releaseDuringOutage),
             directed("late-release", 10, LOSSY_POSTGRESQL, FaultScripts::releaseEarlierBid),
             directed("claim-lost", 10, LOSSY_POSTGRESQL, FaultScripts::loseClaimBeforeReadBack),
             directed("term-lost", 10, LOSSY_POSTGRESQL, FaultScripts::loseTermOfLeader),
@@ -185,6 +202,18 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
                     WorkScripts::failDuringRandomFaults),
             work("work-fails", 10, Workload.FAILING, TWO_PREFERRED, WorkScripts::failOnPreferredHosts),
             work("work-fails-back", 10, Workload.FAILING, FAILING_BACK, WorkScripts::failOnPreferredHosts),
+            work(
+                    "work-mixed-stores",
+                    10,
+                    EXITING,
+                    new Drawn(SWITCHING_SLOWLY, false),
+                    WorkScripts::failWhileStoresAreMixed),
+            work(
+                    "work-cannot-log-in",
+                    4,
+                    List.of(Workload.CONTAINER_PROGRAM),
+                    RANKED,
+                    WorkScripts::failWhileLoginsAreRejected),
             work("work-fails-rarely", 1, CRASHING, TWO_PREFERRED, WorkScripts::failEveryTenMinutes),
             work("work-fails-everywhere", 10, Workload.FAILING, RANKED, WorkScripts::failEverywhere),
             work("work-last-host", 5, Workload.FAILING, RANKED, WorkScripts::crashAllButFailedHost),
@@ -202,6 +231,15 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static Scenario work(
             String name, int seeds, List<Workload> workloads, Group group, Consumer<WorkScripts> script) {
         return new Scenario(name, seeds, workloads, group, it -> script.accept(new WorkScripts(it)));
+    }
+
+    private static Stream<Setup> twoToFive(Mode mode) {
+        return IntStream.rangeClosed(2, 5)
+                .mapToObj(size -> Setup.of(mode, Collections.nCopies(size, 0).toArray(Integer[]::new)));
+    }
+
+    private static Scenario paused(String name, int seeds, Group group, Consumer<PauseScripts> script) {
+        return new Scenario(name, seeds, NO_WORK, group, it -> script.accept(new PauseScripts(it)));
     }
 
     private static Scenario zones(String name, int seeds, List<Workload> workloads, Consumer<ZoneScripts> script) {

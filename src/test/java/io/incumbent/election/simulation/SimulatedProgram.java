@@ -145,6 +145,16 @@ final class SimulatedProgram {
             case ProgramCommand.Kill _ -> stop(Duration.ZERO);
             case ProgramCommand.StepDownAndExit(var term, var _) ->
                 instance.threads().execute(() -> exit(term));
+            case ProgramCommand.OfferTerm(var term) -> {
+                var _ = election.programFailover()
+                        .offerTerm(term)
+                        .thenRun(() -> submit(new ProgramEvent.OfferEnded(term)));
+            }
+            case ProgramCommand.TestLogin _ -> {
+                var _ = election.programFailover()
+                        .testLogin()
+                        .thenAccept(passed -> submit(new ProgramEvent.LoginTested(passed)));
+            }
             case ProgramCommand.RequestHandover _ -> monitor.requestHandover();
             case ProgramCommand.ExitAfterFailure failure -> instance.threads().execute(() -> exit(failure.term()));
             case ProgramCommand.ExtendDeadline _ -> {}

@@ -49,16 +49,7 @@ final class WorkChecker {
 
     /** Runs until the work is running on a host that is not broken. */
     Execution awaitHealthyHost(Duration limit) {
-        var _ = reachesHealthyHost(limit);
-        return requireHealthyHost(limit);
-    }
-
-    boolean reachesHealthyHost(Duration limit) {
         simulation.runUntil(now() + limit.toNanos(), () -> onHealthyHost().isPresent());
-        return onHealthyHost().isPresent();
-    }
-
-    Execution requireHealthyHost(Duration limit) {
         return onHealthyHost()
                 .orElseThrow(() -> new InvariantViolation(
                         Invariant.P10_WORK_FAILS_OVER, "the work did not reach a healthy host within " + limit));

@@ -1,8 +1,10 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
+import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.status.GroupStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -152,14 +154,44 @@ final class WorkScripts {
         simulation.runFor(ttl.multipliedBy(6));
         simulation.instances().stream().filter(it -> !it.isRunning()).toList().forEach(simulation::restartOnHost);
         var limit = ttl.plusMinutes(1).multipliedBy(2L * hosts.names().size());
-        // Without notifications, a process that exits and restarts at once can bid before a standby's next regular bid.
-        boolean mayOutbidStandbys = simulation.leaseModes().missesNotifications()
-                && simulation.workload().exitsProcess();
-        if (!checker.reachesHealthyHost(limit) && simulation.excuses(Exemption.HANDOVER_MISSED, mayOutbidStandbys)) {
-            return;
-        }
-        checker.requireHealthyHost(limit);
+        checker.awaitHealthyHost(limit);
         checker.requireStays(ttl.multipliedBy(10), 100);
+    }
+
+    /**
+     * The standbys hear nothing of a release, and the restarted process bids before their next regular bid. A standby
+     * needs one renew interval to confirm that it is available, and one to find the leader's request.
+     */
+    void failWhileStoresAreMixed() {
+        var ttl = simulation.parameters().longestTtl();
+        simulation.runFor(ttl.multipliedBy(2));
+        var leader = hosts.current().orElseThrow().instance();
+        var standbys =
+                simulation.instances().stream().filter(it -> it != leader).toList();
+        simulation
+                .leaseModes()
+                .restartWith(leader.leaseStore() == Store.REDIS ? Store.POSTGRESQL : Store.REDIS, standbys);
+        simulation.leaseModes().restartWith(leader.leaseStore(), List.of());
+        simulation.heal();
+        simulation.runFor(ttl.multipliedBy(2));
+        hosts.breakHost(hosts.current().orElseThrow().host(), Duration.ofMillis(10));
+        checker.awaitHealthyHost(
+                simulation.parameters().timing().renewInterval().multipliedBy(2).plusSeconds(10));
+        checker.requireStays(ttl.multipliedBy(2), 100);
+    }
+
+    /** After a password rotation, only open connections work. A process that exited could not come back. */
+    void failWhileLoginsAreRejected() {
+        var failing = hosts.current().orElseThrow();
+        simulation.instances().forEach(it -> it.login().setRejected(true));
+        failing.fail();
+        await(
+                () -> hosts.current()
+                        .filter(it -> it != failing && it.term() == failing.term())
+                        .isPresent(),
+                Setup.TIMING.ttl(),
+                Invariant.FAILURE_PREVENTS_NO_ELECTION,
+                "a restart in place");
     }
 
     private void breakAllButLast(Duration timeToFailure) {

@@ -35,11 +35,6 @@ enum Workload {
         return this == PROGRAM || this == RESTARTING_PROGRAM || this == UNCHECKED_PROGRAM || this == CONTAINER_PROGRAM;
     }
 
-    /** Returns whether a failure ends Incumbent's process too. */
-    boolean exitsProcess() {
-        return this == PROGRAM || this == CONTAINER_PROGRAM;
-    }
-
     boolean isSession() {
         return this != NONE && this != HEALTH_CHECK && !isProgram();
     }

@@ -22,8 +22,10 @@ import io.incumbent.run.lifecycle.ProgramCommand.Terminate;
 import io.incumbent.run.lifecycle.ProgramCommand.UnblockRelease;
 import io.incumbent.run.lifecycle.ProgramEvent.Exited;
 import io.incumbent.run.lifecycle.ProgramEvent.FailuresCounted;
+import io.incumbent.run.lifecycle.ProgramEvent.LoginTested;
 import io.incumbent.run.lifecycle.ProgramEvent.NoSuccessor;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
+import io.incumbent.run.lifecycle.ProgramEvent.OfferEnded;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
@@ -119,8 +121,19 @@ class ProgramLifecycleTest {
 
         assertThat(instance.after(ofSeconds(4)).on(LEADER, new NoSuccessor(true)))
                 .isEmpty();
-        assertThat(instance.after(ofSeconds(1)).on(LEADER, new NoSuccessor(true)))
-                .containsExactly(new ExitAfterFailure(TERM, 3, false));
+        assertThat(instance.after(ofSeconds(1)).on(LEADER, new NoSuccessor(true), new NoSuccessor(true)))
+                .containsExactly(new ProgramCommand.TestLogin());
+        assertThat(instance.on(new LoginTested(true))).containsExactly(new ExitAfterFailure(TERM, 3, false));
+    }
+
+    @Test
+    void failureRestartsInPlaceIfNewProcessCouldNotLogIn() {
+        var instance = Instance.running(EXIT_ON_FAILURE);
+        instance.on(new Exited(3, false));
+        instance.after(ofSeconds(5)).on(LEADER, new NoSuccessor(true));
+
+        assertThat(instance.on(new LoginTested(false), LEADER, LEADER))
+                .containsExactly(new ProgramCommand.ReportRestartInPlace(), new BlockRelease(), new Start(TRUST));
     }
 
     @Test
@@ -148,8 +161,8 @@ class ProgramLifecycleTest {
         var instance = Instance.running(EXIT_ON_FAILURE);
         instance.on(new ProgramEvent.Unhealthy(), new Exited(0, false), new ProgramEvent.StoppedUnhealthy(TERM, 0));
 
-        assertThat(instance.after(ofSeconds(5)).on(LEADER, new NoSuccessor(true)))
-                .containsExactly(new ExitAfterFailure(TERM, 1, false));
+        assertThat(instance.after(ofSeconds(5)).on(LEADER, new NoSuccessor(true), new LoginTested(true)))
+                .endsWith(new ExitAfterFailure(TERM, 1, false));
     }
 
     @Test
@@ -187,9 +200,20 @@ class ProgramLifecycleTest {
         var instance = new Instance(DAEMON);
 
         assertThat(instance.on(LEADER, new FailuresCounted(TERM, new RecentFailures(5, 3, ofSeconds(1))), LEADER))
-                .endsWith(new ReportDelayedStart(3, ofSeconds(3)));
-        assertThat(instance.after(ofMillis(2_999)).on(LEADER)).isEmpty();
+                .endsWith(new ReportDelayedStart(3, ofSeconds(3)), new ProgramCommand.OfferTerm(TERM));
+        assertThat(instance.after(ofMillis(2_999)).on(new OfferEnded(TERM), LEADER))
+                .isEmpty();
         assertThat(instance.after(ofMillis(1)).on(LEADER, LEADER)).endsWith(new Start(TRUST));
+    }
+
+    @Test
+    void doesNotStartWhileStandbyMayTakeOver() {
+        var instance = new Instance(DAEMON);
+        instance.on(LEADER, new FailuresCounted(TERM, new RecentFailures(1, 1, Duration.ZERO)));
+
+        assertThat(instance.after(ofSeconds(5)).on(new OfferEnded(NEXT_TERM), LEADER, LEADER))
+                .isEmpty();
+        assertThat(instance.on(new OfferEnded(TERM), LEADER, LEADER)).endsWith(new Start(TRUST));
     }
 
     @Test

@@ -242,6 +242,10 @@ class ProgramSimulationTest {
                 }
                 case ProgramCommand.ReportFailure _, ProgramCommand.RequestHandover _ ->
                     check(lifecycle instanceof ProgramLifecycle, "a job may hand over");
+                case ProgramCommand.OfferTerm(var offered) ->
+                    pendingResponses.add(new ProgramEvent.OfferEnded(offered));
+                case ProgramCommand.TestLogin _ ->
+                    pendingResponses.add(new ProgramEvent.LoginTested(random.nextBoolean()));
                 case ProgramCommand.ReportOverrun _ -> check(releaseBlocked, "reported an overrun after the release");
                 case ProgramCommand.RecordRun _ ->
                     pendingResponses.add(
