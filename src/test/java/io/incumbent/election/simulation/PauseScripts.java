@@ -1,16 +1,15 @@
 package io.incumbent.election.simulation;
 
-import io.incumbent.election.Bid;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Role.StepDownPhase;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** The scripts in which a group in maintenance mode loses its leader, and has to get one back. */
@@ -48,7 +47,7 @@ final class PauseScripts {
         boolean vouches = simulation.random().nextBoolean();
         leader.setPartitioned(Store.POSTGRESQL, true);
         simulation.runFor(Setup.TIMING.callTimeout());
-        simulation.stores().promotePostgresReplica(simulation.scheduler().now());
+        simulation.stores().promotePostgresReplica(now());
         if (!vouches) {
             simulation.stores().lease(Store.REDIS).changeServerId();
         }
@@ -89,23 +88,25 @@ final class PauseScripts {
         await(this::standbyIsLeader, AT_ONCE, "a standby after the release");
     }
 
-    /** Runs for two to four TTLs. Once the term has expired, one claim must teach a standby that bids are futile. */
+    /** Runs for two to four TTLs. Once the term has expired, each standby may hold the lease only once, and briefly. */
     private void outlastTerm() {
-        Set<Bid> claims = new HashSet<>();
-        long end = simulation.scheduler().now() + simulation.random().nextLong(2 * TTL.toNanos(), 4 * TTL.toNanos());
+        Map<String, Long> firstClaims = new HashMap<>();
+        long end = now() + simulation.random().nextLong(2 * TTL.toNanos(), 4 * TTL.toNanos());
         simulation.runUntil(end, () -> {
-            if (simulation.stores().leadershipStore().readBack().isEmpty()) {
-                standbys.stream()
-                        .map(SimulatedInstance::role)
-                        .filter(Role.Claiming.class::isInstance)
-                        .forEach(role -> claims.add(role.bid()));
+            for (var standby : standbys) {
+                if (standby.role() instanceof Role.Claiming
+                        && simulation.stores().leadershipStore().readBack().isEmpty()
+                        && now() - firstClaims.computeIfAbsent(standby.toString(), _ -> now()) > AT_ONCE.toNanos()) {
+                    throw new InvariantViolation(
+                            Invariant.PAUSE_KEEPS_NO_LEADER_OUT, standby + " still holds the lease");
+                }
             }
             return false;
         });
-        if (claims.stream().map(Bid::instance).distinct().count() < claims.size()
-                || standbys.stream().anyMatch(it -> it.role() instanceof Role.Claiming)) {
-            throw new InvariantViolation(Invariant.PAUSE_KEEPS_NO_LEADER_OUT, "the standbys kept bidding: " + claims);
-        }
+    }
+
+    private long now() {
+        return simulation.scheduler().now();
     }
 
     private boolean standbyIsLeader() {
@@ -114,7 +115,7 @@ final class PauseScripts {
 
     private void await(BooleanSupplier condition, Duration limit, String state) {
         simulation.log("script", () -> "waits for " + state);
-        simulation.runUntil(simulation.scheduler().now() + limit.toNanos(), condition);
+        simulation.runUntil(now() + limit.toNanos(), condition);
         if (!condition.getAsBoolean()) {
             throw new InvariantViolation(
                     Invariant.PAUSE_KEEPS_NO_LEADER_OUT, "timed out after " + limit + " waiting for " + state);
