@@ -74,11 +74,10 @@ public final class Releases implements TransitionListener {
         }
         // After a long outage, the successor is no more likely to bid first than any other standby.
         var nominationEnd = Deadline.after(timing.ttl(), ticker.nanos());
-        Runnable call = () -> stores.terms()
-                .release(
-                        bid,
-                        command.reason(),
-                        command.successor().filter(_ -> !nominationEnd.hasPassed(ticker.nanos())));
+        Runnable call = () -> {
+            var successor = nominationEnd.hasPassed(ticker.nanos()) ? Optional.<String>empty() : command.successor();
+            stores.terms().release(bid, command.reason(), successor);
+        };
         var release = new Release(bid, Executors.callable(call, /* result= */ true), Optional.empty());
         add(terms, release);
         send(terms, release, command.timeout(), /* isRetry= */ false, _ -> inbox.accept(new Event.TermReleased(bid)));
