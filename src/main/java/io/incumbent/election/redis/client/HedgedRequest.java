@@ -16,7 +16,7 @@ import java.util.function.Function;
 final class HedgedRequest<S, T> {
 
     /** How long an attempt runs before the next one starts. It exceeds the DNS wait in {@link HostRefresh}. */
-    private static final long DELAY_MILLIS = 200;
+    static final long DELAY_MILLIS = 200;
 
     private final Vertx vertx;
     private final List<S> servers;

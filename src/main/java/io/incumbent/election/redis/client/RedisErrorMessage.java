@@ -105,7 +105,6 @@ public class RedisErrorMessage implements FailureMessage {
 
     private static boolean isSentinelLoginFailure(Throwable error) {
         var message = Causes.message(error);
-        return message.contains(SentinelClient.LOOKUP_FAILED)
-                && (message.contains("WRONGPASS") || message.contains("NOAUTH"));
+        return message.contains(PrimaryLookup.FAILED) && (message.contains("WRONGPASS") || message.contains("NOAUTH"));
     }
 }

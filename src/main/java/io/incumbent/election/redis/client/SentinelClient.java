@@ -1,23 +1,20 @@
 package io.incumbent.election.redis.client;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
+import io.incumbent.election.redis.client.PrimaryLookup.Primary;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisConnection;
 import io.vertx.redis.client.RedisOptions;
-import io.vertx.redis.client.Request;
-import io.vertx.redis.client.Response;
-import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for the primary that the Sentinels report. It looks up the primary again after the topology cache has
+ * A client for the primary that the Sentinels report. It repeats the {@link PrimaryLookup} after the topology cache has
  * expired, and closes the connections to a former primary, which makes the pub/sub subscriber reconnect to the new one.
  *
  * <p>This class is hand-written because the Vert.x client blocks all requests while one Sentinel does not respond, and
@@ -25,28 +22,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class SentinelClient implements PooledClient {
 
-    static final String LOOKUP_FAILED = "Cannot connect to any of the provided endpoints";
+    /** How long new requests join a lookup in progress. It may be waiting for a server that has since been replaced. */
+    private static final long JOIN_LOOKUP_MILLIS = 1_000;
 
-    /** An address may be a load balancer for several Sentinels, so a lookup with fewer addresses reuses them. */
-    private static final int MIN_ATTEMPTS = 3;
+    /** How long the failure of a lookup is cached. */
+    private static final long RETRY_MILLIS = 200;
 
     private final Vertx vertx;
     private final RedisOptions options;
-    private final List<SentinelAddress> addresses;
-    private final List<Redis> sentinels;
-    private final List<HostRefresh> hosts;
+    private final List<Sentinel> sentinels;
     private final Function<String, Redis> primaryFactory;
 
-    /** The index of the Sentinel that responded last, which is queried first. */
-    private volatile int preferred;
+    /** The index of the Sentinel whose report was accepted last, which is tried first. */
+    private int preferred;
 
+    private long startedLookups;
+    private long appliedLookup;
     private @Nullable Future<Redis> cachedLookup;
-    private @Nullable Primary primary;
+    private Optional<Primary> primary = Optional.empty();
     private boolean closed;
-
-    private record Primary(String address, Redis client) {}
-
-    private record Report(int sentinel, String primaryAddress) {}
 
     /** Each factory creates a client for the single server with the given address. */
     SentinelClient(
@@ -57,10 +51,9 @@ final class SentinelClient implements PooledClient {
         this.vertx = vertx;
         this.options = options;
         this.primaryFactory = primaryFactory;
-        this.addresses =
-                options.getEndpoints().stream().map(SentinelAddress::new).toList();
-        this.sentinels = addresses.stream().map(sentinelFactory).toList();
-        this.hosts = HostRefresh.forEndpoints(options.getEndpoints());
+        this.sentinels = options.getEndpoints().stream()
+                .map(address -> new Sentinel(vertx, options, address, sentinelFactory))
+                .toList();
     }
 
     @Override
@@ -71,82 +64,62 @@ final class SentinelClient implements PooledClient {
     @Override
     public synchronized void close() {
         closed = true;
-        sentinels.forEach(Redis::close);
-        if (primary != null) {
-            primary.client().close();
-        }
+        sentinels.forEach(Sentinel::close);
+        primary.ifPresent(current -> current.client().close());
     }
 
-    /** Runs at most one lookup at a time, so that a late reply cannot replace the result of a newer lookup. */
     private synchronized Future<Redis> currentPrimary() {
         if (cachedLookup == null) {
-            cachedLookup = findPrimary().map(this::switchTo);
-            cachedLookup.onComplete(
-                    _ -> vertx.setTimer(Math.max(1, options.getTopologyCacheTTL()), _ -> expireLookup()));
+            long number = ++startedLookups;
+            cachedLookup = newLookup().run().map(result -> apply(number, result));
+            long timer = vertx.setTimer(JOIN_LOOKUP_MILLIS, _ -> expire(number));
+            cachedLookup.onComplete(result -> {
+                vertx.cancelTimer(timer);
+                long ttl = Math.max(1, options.getTopologyCacheTTL());
+                vertx.setTimer(result.succeeded() ? ttl : Math.min(ttl, RETRY_MILLIS), _ -> expire(number));
+            });
         }
         return cachedLookup;
     }
 
-    private synchronized void expireLookup() {
-        cachedLookup = null;
+    private synchronized void expire(long number) {
+        if (number == startedLookups) {
+            cachedLookup = null;
+        }
     }
 
-    private Future<String> findPrimary() {
-        // Keep the unused Sentinels in the DNS cache, because they may be needed during a DNS outage.
-        hosts.forEach(host -> host.refresh(vertx.getOrCreateContext()));
-        int first = preferred;
-        var order = IntStream.range(0, Math.max(MIN_ATTEMPTS, sentinels.size()))
-                .mapToObj(offset -> (first + offset) % sentinels.size())
-                .toList();
-        return HedgedRequest.send(vertx, order, this::query)
-                .onSuccess(report -> prefer(report.sentinel()))
-                .map(Report::primaryAddress)
-                .recover(error ->
-                        Future.failedFuture(new IOException(LOOKUP_FAILED + ": " + error.getMessage(), error)));
+    private PrimaryLookup newLookup() {
+        var order = new ArrayList<>(sentinels);
+        Collections.rotate(order, -preferred);
+        return new PrimaryLookup(vertx, options, order, primary, primaryFactory);
+    }
+
+    /** Lookups can overlap, so a late result is discarded if that of a newer lookup is already in use. */
+    private synchronized Redis apply(long number, PrimaryLookup.Result result) {
+        boolean late = number < appliedLookup;
+        if (!late) {
+            appliedLookup = number;
+            prefer(result.sentinel());
+        }
+        if (primary.isPresent() && (late || primary.get().url().equals(result.url()))) {
+            result.newClient().ifPresent(Redis::close);
+            return primary.get().client();
+        }
+        var client = result.newClient().orElseGet(() -> primaryFactory.apply(result.url()));
+        primary.ifPresent(previous -> previous.client().close());
+        primary = Optional.of(new Primary(result.url(), client));
+        if (closed) {
+            client.close(); // close() was called during the lookup.
+        }
+        return client;
     }
 
     /**
      * Makes the next lookup start with the given Sentinel, unless its credentials or database differ from those of the
      * first configured address. Such a Sentinel remains a fallback, so that all instances use the same settings.
      */
-    private void prefer(int index) {
-        preferred = addresses.get(index).hasSameSettingsAs(addresses.getFirst()) ? index : 0;
-    }
-
-    private Future<Report> query(int index) {
-        var request =
-                Request.cmd(Command.SENTINEL).arg("GET-MASTER-ADDR-BY-NAME").arg(options.getMasterName());
-        return sentinels
-                .get(index)
-                .send(request)
-                .timeout(2L * options.getNetClientOptions().getConnectTimeout(), MILLISECONDS)
-                .compose(reply -> toReport(index, reply));
-    }
-
-    private Future<Report> toReport(int index, @Nullable Response reply) {
-        if (reply == null) {
-            return Future.failedFuture(
-                    "Sentinel does not monitor '" + options.getMasterName() + "'; check quarkus.redis.master-name");
-        }
-        var host = reply.get(0).toString();
-        int port = Integer.parseInt(reply.get(1).toString());
-        var address = addresses.get(index).primary(host, port);
-        return Future.succeededFuture(new Report(index, address));
-    }
-
-    private synchronized Redis switchTo(String address) {
-        var previous = primary;
-        if (previous != null && previous.address().equals(address)) {
-            return previous.client();
-        }
-        var next = new Primary(address, primaryFactory.apply(address));
-        primary = next;
-        if (previous != null) {
-            previous.client().close();
-        }
-        if (closed) {
-            next.client().close(); // close() was called during the lookup.
-        }
-        return next.client();
+    private void prefer(Sentinel sentinel) {
+        preferred =
+                sentinel.address().hasSameSettingsAs(sentinels.getFirst().address()) ? sentinels.indexOf(sentinel) : 0;
     }
 }
