@@ -34,7 +34,7 @@ public record TlsSettingNames(String ca, String certificate, String key) {
         if (hasCause(failure, CertPathBuilderException.class) || hasCause(failure, CertPathValidatorException.class)) {
             return Optional.of("Set " + ca + " to a PEM file containing the CA that issued the server's certificate.");
         }
-        if (hasMessage(failure, WRONG_HOST)) {
+        if (isWrongHost(failure)) {
             return Optional.of("Use a host name that the server's certificate lists, or reissue the certificate for"
                     + " this host name.");
         }
@@ -50,6 +50,11 @@ public record TlsSettingNames(String ca, String certificate, String key) {
                                     + ". The certificate must be unexpired and issued by a CA that the server trusts.");
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the handshake failed because the server's certificate does not list the host. */
+    public static boolean isWrongHost(Throwable failure) {
+        return hasMessage(failure, WRONG_HOST);
     }
 
     private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {

@@ -8,6 +8,7 @@ import io.vertx.redis.client.RedisConnection;
 import io.vertx.redis.client.RedisOptions;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.util.Comparator;
 import java.util.List;
@@ -49,8 +50,13 @@ final class ClusterClient implements PooledClient {
     /** Whether to start from the seed nodes, because no node has responded yet or the current one has failed. */
     private volatile boolean searching = true;
 
+    /** Why a node could not be reached. The fallback to a seed node hides that, and only leads to another redirect. */
+    private volatile Optional<ConnectFailure> lastFailure = Optional.empty();
+
     private long cleanupTimer = -1;
     private boolean closed;
+
+    private record ConnectFailure(String address, Throwable error) {}
 
     /** The endpoints in the options are the seed nodes. */
     ClusterClient(Vertx vertx, RedisOptions options, Function<String, Redis> clientFactory) {
@@ -71,7 +77,8 @@ final class ClusterClient implements PooledClient {
             return connectToSeed(seedAddresses);
         }
         var attempted = currentNode;
-        return client(attempted).connect().recover(_ -> {
+        return client(attempted).connect().recover(error -> {
+            lastFailure = Optional.of(new ConnectFailure(attempted, error));
             onUnreachable(attempted);
             var failedNodeLast = Comparator.<String, Boolean>comparing(attempted::equals);
             return connectToSeed(seedAddresses.stream().sorted(failedNodeLast).toList());
@@ -121,13 +128,12 @@ final class ClusterClient implements PooledClient {
             if (!redirect.lookingAt()) {
                 return Future.failedFuture(error);
             }
+            var address = redirectAddress(redirect.group("host"), redirect.group("port"));
             if (redirectsLeft == 0) {
                 // For a MOVED or ASK error, RedisFailure would advise using the cluster client, so replace the error.
                 return Future.failedFuture(
-                        new ConnectException("the cluster keeps redirecting to %s:%s, which may be down"
-                                .formatted(redirect.group("host"), redirect.group("port"))));
+                        explainRedirects(address, redirect.group("host") + ":" + redirect.group("port")));
             }
-            var address = redirectAddress(redirect.group("host"), redirect.group("port"));
             if (redirect.group().startsWith("ASK")) { // The slot is migrating, so redirect only this request.
                 return client(address)
                         .batch(List.of(Request.cmd(Command.ASKING), request))
@@ -136,6 +142,15 @@ final class ClusterClient implements PooledClient {
             switchToNode(address);
             return send(request, redirectsLeft - 1);
         });
+    }
+
+    /** @param node the host and port of the address, without its credentials */
+    private IOException explainRedirects(String address, String node) {
+        var problem = "the cluster keeps redirecting to " + node;
+        return lastFailure
+                .filter(failure -> failure.address().equals(address))
+                .map(failure -> new IOException(problem + ": " + failure.error().getMessage(), failure.error()))
+                .orElseGet(() -> new ConnectException(problem + ", which may be down"));
     }
 
     private synchronized void switchToNode(String address) {

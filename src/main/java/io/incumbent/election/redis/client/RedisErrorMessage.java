@@ -6,6 +6,7 @@ import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.UrlCredentials;
+import io.incumbent.platform.tls.TlsSettingNames;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -21,6 +22,9 @@ public class RedisErrorMessage implements FailureMessage {
             + " +hello +info +select +asking +wait`";
 
     static final String PASSWORD_FILE = "incumbent.redis.password-file";
+
+    private static final String ANNOUNCED_ADDRESS_ADVICE = "If Sentinel or Redis Cluster announces this address,"
+            + " configure it to announce host names, or set incumbent.redis.verify-hostname=false.";
 
     /** The value of {@code incumbent.redis.hosts} if it is not set. */
     private static final String DEFAULT_HOSTS = "redis://127.0.0.1:6379";
@@ -92,7 +96,8 @@ public class RedisErrorMessage implements FailureMessage {
 
     private Optional<String> furtherAdvice(RedisFailure kind, Throwable cause) {
         if (kind == RedisFailure.TLS_FAILED || kind == RedisFailure.CERTIFICATE_UNTRUSTED) {
-            return RedisTls.SETTINGS.advice(cause);
+            var alternative = TlsSettingNames.isWrongHost(cause) ? " " + ANNOUNCED_ADDRESS_ADVICE : "";
+            return RedisTls.SETTINGS.advice(cause).map(advice -> advice + alternative);
         }
         if (kind == RedisFailure.UNREACHABLE && hosts.equals(DEFAULT_HOSTS)) {
             return Optional.of("To run without Redis, set incumbent.election.lease-store=postgresql.");

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import redis.clients.jedis.Jedis;
 
 /** Tests Incumbent's own TLS settings against a Redis server that requires client certificates. */
 @NeedsServers
@@ -128,6 +130,57 @@ class RedisTlsTest {
 
             assertThat(ping(client)).isEqualTo("PONG");
         }
+    }
+
+    /** The seed node redirects to an IP address, but the certificates list only a host name. */
+    @Test
+    void reportsTlsErrorOfRedirectTarget() throws Exception {
+        var identity = ca.issue("node", TestCa.EC_KEY, "DNS:localhost");
+        int seedPort = Ports.free();
+        try (var owner = startClusterNode(identity, Ports.free());
+                var seed = startClusterNode(identity, seedPort)) {
+            owner.withClient(
+                    jedis -> jedis.clusterAddSlots(IntStream.range(0, 16_384).toArray()));
+            seed.withClient(jedis -> jedis.clusterMeet("127.0.0.1", owner.port()));
+            for (var node : List.of(owner, seed)) {
+                Awaitility.await().atMost(1, TimeUnit.MINUTES).until(() -> node.withClient(Jedis::clusterInfo)
+                        .contains("cluster_state:ok"));
+            }
+            var options = configure(List.of("rediss://localhost:" + seedPort)).setType(RedisClientType.CLUSTER);
+            var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword(""));
+
+            var failure =
+                    catchThrowable(() -> client.send(Request.cmd(Command.GET).arg("lease"))
+                            .toCompletionStage()
+                            .toCompletableFuture()
+                            .get(1, TimeUnit.MINUTES));
+
+            assertThat(RedisFailure.of(failure)).isEqualTo(RedisFailure.CERTIFICATE_UNTRUSTED);
+            assertThat(new RedisErrorMessage(config()).explain(failure).text())
+                    .contains("certificate", "incumbent.redis.verify-hostname=false", "127.0.0.1:");
+        }
+    }
+
+    private RedisServer startClusterNode(TestCa.Identity identity, int tlsPort) {
+        int plainPort = Ports.freeForRedisCluster();
+        return RedisServer.start(
+                plainPort,
+                "--cluster-enabled",
+                "yes",
+                "--cluster-announce-ip",
+                "127.0.0.1",
+                "--cluster-announce-port",
+                Integer.toString(tlsPort),
+                "--cluster-announce-bus-port",
+                Integer.toString(plainPort + 10_000),
+                "--tls-port",
+                Integer.toString(tlsPort),
+                "--tls-cert-file",
+                identity.certificate().toString(),
+                "--tls-key-file",
+                identity.key().toString(),
+                "--tls-ca-cert-file",
+                ca.certificate().toString());
     }
 
     @Test
