@@ -102,6 +102,7 @@ final class PostgresChecks implements Check {
         });
         session.check("postgresql.tls", () -> ServerChecks.tls(connection, pooled));
         session.checkAll("postgresql.durability", () -> ServerChecks.durability(connection, schema));
+        session.check(ServerChecks.ACTIVITY, () -> ServerChecks.activity(connection));
         if (!onReplica) {
             session.check("postgresql.replication", () -> ReplicationChecks.replication(connection));
             if (leaseStore == LeaseStoreType.REDIS) {

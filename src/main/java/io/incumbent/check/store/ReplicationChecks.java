@@ -54,7 +54,8 @@ final class ReplicationChecks {
                 : Result.skipped(
                         NAME,
                         "Enough synchronous standbys are connected " + counts
-                                + ", but only a member of pg_read_all_stats can see whether they have caught up.");
+                                + ", but only a member of pg_monitor or pg_read_all_stats can see whether they have"
+                                + " caught up.");
     }
 
     /** Reports whether the election can detect that a replica has been promoted. */

@@ -20,6 +20,8 @@ import org.postgresql.jdbc.SslMode;
  */
 final class ServerChecks {
 
+    static final String ACTIVITY = "postgresql.activity";
+
     private static final int MIN_MAJOR_VERSION = 15;
 
     private ServerChecks() {}
@@ -106,6 +108,18 @@ final class ServerChecks {
     /** A connection to such a host needs no TLS, because it never leaves the machine. */
     static boolean isLoopback(String host) {
         return host.matches("(?i)localhost|127(\\.\\d+){3}|\\[?::1]?");
+    }
+
+    static Result activity(Connection connection) throws SQLException {
+        var query = "SELECT current_setting('track_activities')::boolean FOR KEY SHARE";
+        return Sql.queryOne(connection, query, row -> row.getBoolean(1))
+                ? Result.ok(ACTIVITY, "track_activities is on.")
+                : Result.warning(
+                        ACTIVITY,
+                        "track_activities is off, so Incumbent cannot end the transaction of a lost host, which can"
+                                + " then block the election.",
+                        "Turn on track_activities for the server, and remove any override for the user or the"
+                                + " database.");
     }
 
     static List<Result> durability(Connection connection, SchemaInspection schema) throws SQLException {

@@ -33,9 +33,11 @@ import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.Pgpool;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.TestConnections;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -73,8 +75,39 @@ class PostgresChecksTest {
         assertResult(results, "postgresql.exposure", OK, "");
         assertResult(results, "postgresql.pooler", OK, "No connection pooler");
         assertResult(results, "group.instances", OK, "No instance");
+        assertResult(results, "postgresql.activity", OK, "track_activities");
         // The test server trades durability for speed.
         assertResult(results, "postgresql.durability", WARNING, "key=fsync", "ALTER SYSTEM SET fsync = on");
+    }
+
+    @Test
+    void warnsIfActivityIsNotTracked() {
+        var url = installed(server);
+        PostgresServer.setForUser(url, "track_activities = off");
+
+        assertResult(check(url), "postgresql.activity", WARNING, "lost host", "Turn on track_activities");
+    }
+
+    /** Neon and Supabase give their administrator the admin option for these two roles, but not for their members. */
+    @Test
+    void administratorOfManagedServiceCanRunDocumentedGrant() throws Exception {
+        var url = server.newDatabase();
+        var user = newRole(url, "");
+        var administrator = newRole(url, "");
+        var grant = Files.readAllLines(Path.of("docs/operations/postgresql.md")).stream()
+                .filter(line -> line.matches("GRANT .*pg_signal_backend.* TO incumbent;"))
+                .findFirst()
+                .orElseThrow();
+
+        PostgresServer.execute(
+                url,
+                "GRANT pg_monitor, pg_signal_backend TO " + administrator + " WITH ADMIN OPTION",
+                "SET ROLE " + administrator + "; " + grant.replace("incumbent", user));
+
+        var privileges = "SELECT pg_has_role('%s', name, 'USAGE')"
+                + " FROM unnest('{pg_read_all_stats,pg_signal_backend}'::text[]) name";
+        assertThat(TestConnections.query(url, privileges.formatted(user), row -> row.getBoolean(1)))
+                .containsExactly(true, true);
     }
 
     @Test
