@@ -152,3 +152,9 @@ UPDATE deliveries d SET held = false
 
 -- name: select_bodies
 SELECT s.id, s.body FROM (SELECT) route, signals s WHERE s.id = ANY (:signals::uuid[]) FOR KEY SHARE OF route;
+
+-- name: select_body_part
+-- Deleting a signal erases its body, which must not be mistaken for the end of the body.
+SELECT substring(s.body FROM :offset::int + 1 FOR :length::int) AS part
+  FROM (SELECT) route, signals s JOIN deliveries d ON d.signal = s.id
+ WHERE s.id = :signal::uuid AND d.status <> 'DELETED' FOR KEY SHARE OF route;

@@ -163,6 +163,9 @@ public final class FencedTestLeadership implements Leadership, AutoCloseable {
     }
 
     private <T> FencedWork<T> withHoldPoints(FencedWork<T> work) {
+        if (work instanceof FencedUpload<T>(var upload)) {
+            return new FencedUpload<>(withHoldPoints(upload));
+        }
         return (connection, term) -> {
             blockIfHeldAt(Point.AFTER_FENCE);
             T result = work.run(connection, term);

@@ -6,6 +6,7 @@
  *   <li>{@code dispatch} claims the stored signals and delivers them.
  *   <li>{@code query} reads signals and queue sizes, and {@code operations} pauses, replays and deletes them.
  *   <li>{@code retention} deletes old signals.
+ *   <li>{@code transfer} fits batches to a slow link to PostgreSQL.
  *   <li>{@code signal} has the types that these packages share.
  * </ul>
  */

@@ -3,6 +3,7 @@ package io.incumbent.webhook.dispatch;
 import static java.util.stream.Collectors.toMap;
 
 import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.driver.TransferTimeoutException;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.OutageLog;
@@ -12,6 +13,7 @@ import io.incumbent.platform.time.Backoff;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.Outcome.Requeued;
+import io.incumbent.webhook.transfer.SmallerParts;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.stream.Gatherers;
 
 /**
  * Records delivery outcomes in batches. An outcome is written immediately if no write is in progress. Otherwise it is
@@ -115,6 +118,13 @@ final class OutcomeReporter {
         var retries = new ArrayList<>(batch);
         retries.removeAll(requeued);
         LockSupport.parkNanos(backoff.delayAfter(failures).toNanos());
+        if (error instanceof TransferTimeoutException && retries.size() > 1) {
+            // The batch may be too large for a slow link.
+            retries.stream()
+                    .gather(Gatherers.windowFixed(SmallerParts.sizeAfterTimeout(retries.size())))
+                    .forEach(this::settle);
+            return List.of();
+        }
         return retries;
     }
 

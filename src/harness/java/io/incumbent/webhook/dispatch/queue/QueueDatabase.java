@@ -156,8 +156,12 @@ public final class QueueDatabase implements AutoCloseable {
         var transactions =
                 new ClaimTransactions(leadership, connections, fenced.identity(), config, marks, claimMeters);
         var expired = new ExpiredSignals(transactions, expiry, ticker);
-        var limited =
-                new MemoryLimitedClaims(transactions, new ClaimMemory(claimMemoryBytes), expired, System::nanoTime);
+        var limited = new MemoryLimitedClaims(
+                transactions,
+                new ClaimMemory(claimMemoryBytes),
+                expired,
+                () -> FencedTestLeadership.DEFAULT_TIMEOUT,
+                System::nanoTime);
         var claims = new PostgresClaimStore(transactions, limited, maintenance, System::nanoTime);
         return new Worker(fenced, leadership, workers, claims, maintenance, marks, meters);
     }

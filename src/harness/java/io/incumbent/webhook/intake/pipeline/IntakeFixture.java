@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /** Wires up the intake pipeline of one instance as in production, and provides helpers that send requests to it. */
 public final class IntakeFixture {
@@ -135,6 +136,36 @@ public final class IntakeFixture {
                         .response()
                         .join())
                 .toList();
+    }
+
+    /** Like {@link #writeBatch}, but returns the results of the write even if a request would have timed out. */
+    public List<IntakeResult> writeWithoutTimeout(List<NewSignal> signals) {
+        var ids = new SignalIds();
+        var arrival = new SignalRow.Arrival(System.nanoTime(), /* buffered= */ false, Duration.ZERO);
+        var results = signals.stream().map(_ -> new WriteResult()).toList();
+        writer.write(IntStream.range(0, signals.size())
+                .mapToObj(i -> new PendingSignal(new SignalRow(ids.next(), signals.get(i), arrival), results.get(i)))
+                .toList());
+        return results.stream().map(result -> result.future.join()).toList();
+    }
+
+    private static final class WriteResult implements PendingSignal.Completion {
+        private final CompletableFuture<IntakeResult> future = new CompletableFuture<>();
+
+        @Override
+        public void complete(IntakeResult result) {
+            future.complete(result);
+        }
+
+        @Override
+        public void fail(Throwable failure) {
+            future.completeExceptionally(failure);
+        }
+
+        @Override
+        public boolean isDone() {
+            return future.isDone();
+        }
     }
 
     /** Returns the number of requests in flight, which {@link #stop} waits for. */

@@ -11,9 +11,10 @@ import java.util.Optional;
 public enum PostgresFailure implements FailureKind {
     TIMEOUT(
             "PostgreSQL did not respond in time",
-            "The server may be busy, a table may be locked (pg_blocking_pids shows the blocking session), a"
-                    + " commit may be waiting for a synchronous standby (SyncRep in pg_stat_activity), or a new"
-                    + " leader may be waiting for a fenced transaction of the previous leader"),
+            "The server may be busy, the network may be slow, a table may be locked (pg_blocking_pids shows the"
+                    + " blocking session), a commit may be waiting for a synchronous standby (SyncRep in"
+                    + " pg_stat_activity), or a new leader may be waiting for a fenced transaction of the previous"
+                    + " leader"),
     NO_CONNECTION_IN_TIME("Timed out waiting for a PostgreSQL connection", "The server is busy or cannot be reached"),
     /** Also covers a lost connection. */
     UNREACHABLE("PostgreSQL is unreachable", "Check the host and port"),
@@ -114,7 +115,8 @@ public enum PostgresFailure implements FailureKind {
     }
 
     private static boolean isTimeout(Throwable error, String state) {
-        if (state.isEmpty() && Causes.isTimeout(error)) {
+        if ((state.isEmpty() && Causes.isTimeout(error))
+                || Causes.anyMatch(error, TransferTimeoutException.class::isInstance)) {
             return true;
         }
         // A socket timeout while connecting means that the server is unreachable, rather than slow.

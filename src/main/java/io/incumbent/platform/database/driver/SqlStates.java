@@ -92,6 +92,12 @@ public final class SqlStates {
         return isAnyOf(e, QUERY_CANCELED, LOCK_NOT_AVAILABLE, TRANSACTION_TIMEOUT);
     }
 
+    /** Returns whether a time limit other than the lock timeout, or the loss of its session, has ended the work. */
+    static boolean isInterrupted(SQLException e) {
+        return (hasPrefix(e, CLASS_CONNECTION_EXCEPTION) && mayHaveCommitted(e))
+                || isAnyOf(e, QUERY_CANCELED, TRANSACTION_TIMEOUT, IDLE_IN_TRANSACTION_SESSION_TIMEOUT, ADMIN_SHUTDOWN);
+    }
+
     public static boolean isLockTimeout(SQLException e) {
         return isAnyOf(e, LOCK_NOT_AVAILABLE);
     }

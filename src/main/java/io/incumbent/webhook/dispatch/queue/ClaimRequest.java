@@ -51,6 +51,17 @@ public record ClaimRequest(
         return new ClaimRequest(max, maxRetries, retryShare, newestFirst, sources, excluded, outcomes);
     }
 
+    /** Returns this request for no more than {@code count} signals, of which retries get the same share on average. */
+    ClaimRequest atMost(int count) {
+        if (count >= max) {
+            return this;
+        }
+        int retries = Math.min(maxRetries, count);
+        long share = ((long) retryShare * count + ThreadLocalRandom.current().nextInt(max)) / max;
+        return new ClaimRequest(
+                count, retries, Math.clamp(share, 0, retries), newestFirst, sources, excluded, completions);
+    }
+
     /** Returns the part of this request that remains after the given signals were claimed for it. */
     public ClaimRequest minus(List<ClaimedSignal> claimed) {
         int claimedRetries = ClaimedSignal.countRetries(claimed);

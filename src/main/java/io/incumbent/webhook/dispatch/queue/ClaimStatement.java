@@ -70,7 +70,8 @@ record ClaimStatement(DispatchConfig config) {
             Optional<Mark> mark,
             ClaimLeases leases,
             SizeLimit limit) {
-        var exactSize = limit instanceof SizeLimit.SingleBody(int bytes) ? Optional.of(bytes) : Optional.empty();
+        var exactSize = limit instanceof SizeLimit.SingleBody ? Optional.of(limit.bytes()) : Optional.empty();
+        boolean mayInline = !(limit instanceof SizeLimit.SingleBody single) || single.mayInline();
         var statement = leases.bindLeasesTo(variant(request, mark, limit))
                 .with("group_name", group)
                 .with("paused", paused.names().toArray(String[]::new))
@@ -81,7 +82,7 @@ record ClaimStatement(DispatchConfig config) {
                 .with("retry_share", request.retryShare())
                 .with("exact_size", exactSize)
                 .with("max_bytes", limit.bytes())
-                .with("inline_bytes", BodyTransfer.LARGE_BYTES)
+                .with("inline_bytes", mayInline ? BodyTransfer.LARGE_BYTES : 0)
                 .with("owner", owner);
         return new FencedStatement<>(
                 term -> statement.with("term", term.map(Term::number)).withGenericPlan(),

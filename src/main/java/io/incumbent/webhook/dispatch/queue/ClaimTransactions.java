@@ -42,6 +42,7 @@ class ClaimTransactions {
     private static final String FILE = "webhook/claimed_signals.sql";
     private static final SqlStatement SELECT_HELD_CLAIMS = SqlStatement.load(FILE, "select_held_claims");
     private static final SqlStatement SELECT_BODIES = SqlStatement.load(FILE, "select_bodies");
+    private static final SqlStatement SELECT_BODY_PART = SqlStatement.load(FILE, "select_body_part");
     private static final SqlStatement LIMIT_LOCK_WAIT = SqlStatement.load(FILE, "limit_lock_wait");
     private static final SqlStatement EXTEND = SqlStatement.load(FILE, "extend");
     private static final SqlStatement EXTEND_UNLOCKED = SqlStatement.load(FILE, "extend_unlocked");
@@ -128,6 +129,15 @@ class ClaimTransactions {
                 query,
                 row -> Map.entry(row.getObject("id", UUID.class), row.getBytes("body"))));
         return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, row -> new SignalBody(row.getValue())));
+    }
+
+    /** Returns up to {@code length} bytes of a body, or empty if the signal has been deleted. */
+    Optional<byte[]> readBodyPart(UUID signal, int offset, int length) throws SQLException {
+        var query =
+                SELECT_BODY_PART.with("signal", signal).with("offset", offset).with("length", length);
+        var rows = connections.withConnection(connection ->
+                BodyTransfer.download(connection, connections.statementTimeout(), query, row -> row.getBytes("part")));
+        return rows.stream().findFirst();
     }
 
     /** Records the completions and then runs the claim, in one transaction. */

@@ -5,13 +5,16 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.transfer.SmallerParts;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 
 /**
  * Dead-letters the signals that are too old for another attempt.
@@ -67,7 +70,11 @@ class ExpiredSignals {
         }
 
         try {
-            transactions.settle(expired);
+            SmallerParts.write(
+                    List.copyOf(expired.entrySet()),
+                    ticker,
+                    part -> transactions.settle(
+                            part.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
         } catch (SQLException | RuntimeException e) {
             LOG.debug(LogMessage.of("failed to dead-letter expired signals").with("count", expired.size()), e);
         }
@@ -103,7 +110,9 @@ class ExpiredSignals {
             nextSweep = Deadline.after(
                     Durations.min(Durations.max(proportional, MIN_SWEEP_INTERVAL), MAX_SWEEP_INTERVAL), now);
         }
-        if (!expired.isEmpty() && transactions.deadLetter(expired) == ExpiryStatement.BATCH_SIZE) {
+        var deadLettered = new AtomicInteger();
+        SmallerParts.write(expired, ticker, part -> deadLettered.addAndGet(transactions.deadLetter(part)));
+        if (deadLettered.get() == ExpiryStatement.BATCH_SIZE) {
             nextSweep = new Deadline(ticker.nanos()); // There are probably more.
         }
     }

@@ -1,11 +1,14 @@
 package io.incumbent.webhook.dispatch.queue;
 
+import io.incumbent.election.FenceTimeout;
+import io.incumbent.platform.database.driver.TransferTimeoutException;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogRateLimiter;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.queue.ClaimMemory.Reservation;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
+import io.incumbent.webhook.transfer.TransferSize;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,7 +20,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/** Claims as many signals as fit in the {@link ClaimMemory}. Expired signals are dead-lettered, not returned. */
+/**
+ * Claims as many signals as fit in the {@link ClaimMemory} and, on a slow link, in the {@link ClaimSize}. Expired
+ * signals are dead-lettered, not returned.
+ */
 @Singleton
 class MemoryLimitedClaims {
 
@@ -32,9 +38,21 @@ class MemoryLimitedClaims {
     private final ClaimTransactions transactions;
     private final ClaimMemory memory;
     private final ExpiredSignals expired;
+    private final FenceTimeout fence;
+
+    /** Each target has its own, so that small signals for one cannot undo the reduction that another one needs. */
+    private final TransferSize transferSize;
+
     private final Ticker ticker;
 
-    MemoryLimitedClaims(ClaimTransactions transactions, ClaimMemory memory, ExpiredSignals expired, Ticker ticker) {
+    MemoryLimitedClaims(
+            ClaimTransactions transactions,
+            ClaimMemory memory,
+            ExpiredSignals expired,
+            FenceTimeout fence,
+            Ticker ticker) {
+        this.fence = fence;
+        this.transferSize = new TransferSize(fence.limit());
         this.transactions = transactions;
         this.memory = memory;
         this.expired = expired;
@@ -43,7 +61,7 @@ class MemoryLimitedClaims {
     }
 
     MemoryLimitedClaims withMemoryPartition(int parts) {
-        return new MemoryLimitedClaims(transactions, memory.partition(parts), expired, ticker);
+        return new MemoryLimitedClaims(transactions, memory.partition(parts), expired, fence, ticker);
     }
 
     void release(Collection<ClaimedSignal> signals) {
@@ -125,27 +143,38 @@ class MemoryLimitedClaims {
             IntFunction<SizeLimit> limit)
             throws SQLException {
         List<ClaimedSignal> signals = List.of(); // The signals that keep their memory. After a failure, there are none.
+        var size = new ClaimSize(transferSize.bytes());
+        long start = ticker.nanos();
         try {
-            long requestedAt = ticker.nanos();
-            var result = transactions.claim(owner, request, leases, limit.apply(reservation.bytes()));
+            long requestedAt = start;
+            var limited = size.limit(request);
+            var result = transactions.claim(owner, limited, leases, size.limit(limit.apply(reservation.bytes())));
             if (result.isEmpty()) {
                 return new Batch(new ClaimResult.NotLeader(), OptionalInt.empty());
             }
 
             var claimed = result.get();
             var withBodies = claimed.signals();
+            transferSize.recordSuccess(ClaimSize.of(withBodies), Duration.ofNanos(ticker.nanos() - start));
             if (claimed.bodiesOmitted()) {
-                var bodies = new LargeBodies(transactions, ticker, leases, requestedAt);
+                var bodies = new LargeBodies(transactions, transferSize, ticker, leases, requestedAt);
                 withBodies = bodies.read(withBodies);
                 requestedAt = bodies.claimsValidFrom();
             }
             signals = expired.removeFrom(withBodies);
             boolean hasMore = claimed.nextBodyBytes().isPresent()
                     || claimed.foundOrphans()
+                    || (limited.max() < request.max() && claimed.signals().size() == limited.max())
                     || signals.size() < claimed.signals().size();
             return new Batch(
                     new ClaimResult.Claimed(signals, hasMore, requestedAt),
                     claimed.signals().isEmpty() ? claimed.nextBodyBytes() : OptionalInt.empty());
+        } catch (SQLException e) {
+            var error = TransferTimeoutException.classify(e, Duration.ofNanos(ticker.nanos() - start));
+            if (error instanceof TransferTimeoutException) {
+                var _ = transferSize.recordTimeout(size.bytes());
+            }
+            throw error;
         } finally {
             memory.commit(reservation, signals);
         }

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.dispatch.queue;
 
+import io.incumbent.platform.database.driver.TransferTimeoutException;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
@@ -103,7 +104,12 @@ class PostgresClaimStore implements ClaimStore {
 
     @Override
     public Settlement settle(Map<ClaimHandle, Outcome> outcomes) throws SQLException {
-        return transactions.settle(outcomes);
+        long start = ticker.nanos();
+        try {
+            return transactions.settle(outcomes);
+        } catch (SQLException e) {
+            throw TransferTimeoutException.classify(e, Duration.ofNanos(ticker.nanos() - start));
+        }
     }
 
     @Override

@@ -9,8 +9,17 @@ sealed interface SizeLimit {
     /** Claims signals in queue order, and stops at the first one that does not fit. */
     record InOrder(int bytes) implements SizeLimit {}
 
-    /** Claims only the first signal whose body has exactly this size. */
-    record SingleBody(int bytes) implements SizeLimit {}
+    /**
+     * Claims only the first signal whose body has exactly this size.
+     *
+     * @param mayInline false if the claim must leave the body to {@link LargeBodies}, whatever its size
+     */
+    record SingleBody(int bytes, boolean mayInline) implements SizeLimit {
+
+        SingleBody(int bytes) {
+            this(bytes, /* mayInline= */ true);
+        }
+    }
 
     /**
      * Like {@link InOrder}, but skips signals whose body alone exceeds the limit. A skipped signal keeps its position

@@ -150,9 +150,7 @@ public class BufferFlusher {
         // A sender receives only the first response, so this result is not sent if an error preceded it. The HTTP layer
         // records the rejections that it sends, so only an unsent rejection is recorded here.
         boolean sent = responder.response().join().equals(result);
-        boolean storedByEarlierAttempt =
-                result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());
-        if (!sent && !storedByEarlierAttempt) {
+        if (!sent) {
             Rejection.of(result).ifPresent(rejection -> recordDropped(entry, rejection));
         }
     }

@@ -14,8 +14,10 @@ import java.util.function.LongFunction;
  * @param id the ID that the signal is stored under, unless it turns out to be a duplicate
  * @param arrival how the webhook arrived. If it is empty, the signal counts as received when it is inserted.
  * @param arrivedAt the time of arrival on the database's clock, which is known only within the transaction
+ * @param upload whether the row needs a {@link BodyTransfer} whatever its size, because the link is slow
  */
-public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Optional<Instant> arrivedAt) {
+public record SignalRow(
+        UUID id, NewSignal signal, Optional<Arrival> arrival, Optional<Instant> arrivedAt, boolean upload) {
     /**
      * The arrival of a webhook at this instance.
      *
@@ -27,20 +29,27 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
     public record Arrival(long nanos, boolean buffered, Duration abandonedFor) {}
 
     public SignalRow(UUID id, NewSignal signal) {
-        this(id, signal, Optional.empty(), Optional.empty());
+        this(id, signal, Optional.empty(), Optional.empty(), /* upload= */ false);
     }
 
     public SignalRow(UUID id, NewSignal signal, Arrival arrival) {
-        this(id, signal, Optional.of(arrival), Optional.empty());
+        this(id, signal, Optional.of(arrival), Optional.empty(), /* upload= */ false);
     }
 
     /** Returns whether the rows must be stored in a {@link BodyTransfer}. */
     public static boolean areLarge(List<SignalRow> rows) {
         long bytes = 0;
         for (var row : rows) {
+            if (row.upload) {
+                return true;
+            }
             bytes += row.signal().body().bytes().length;
         }
         return bytes > BodyTransfer.LARGE_BYTES;
+    }
+
+    public SignalRow asUpload() {
+        return new SignalRow(id, signal, arrival, arrivedAt, /* upload= */ true);
     }
 
     public SignalRow withKey(SignalKey key) {
@@ -48,11 +57,11 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
     }
 
     public SignalRow withSignal(NewSignal newSignal) {
-        return new SignalRow(id, newSignal, arrival, arrivedAt);
+        return new SignalRow(id, newSignal, arrival, arrivedAt, upload);
     }
 
     public SignalRow withDatabaseTime(LongFunction<Instant> databaseTime) {
-        return new SignalRow(id, signal, arrival, arrival.map(known -> databaseTime.apply(known.nanos())));
+        return new SignalRow(id, signal, arrival, arrival.map(known -> databaseTime.apply(known.nanos())), upload);
     }
 
     /** Returns whether the row has an ordering key, and its place can depend on its time of arrival. */

@@ -14,10 +14,12 @@ import io.incumbent.webhook.intake.resend.OpenRequests;
 import io.incumbent.webhook.intake.resend.RequestKey;
 import io.incumbent.webhook.intake.resend.RequestTable;
 import io.incumbent.webhook.signal.LocalWakeup;
+import io.incumbent.webhook.transfer.SmallerParts;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -137,8 +139,12 @@ public class Confirmations {
         var limits = new TransactionLimits(fenceTimeout.limit());
         var remaining = new HashSet<>(keys);
         try {
-            var matched =
-                    connections.withConnection(connection -> requests.confirmUnlessMatched(connection, limits, keys));
+            var matched = new ArrayList<RequestKey>();
+            SmallerParts.write(
+                    keys,
+                    ticker,
+                    part -> matched.addAll(connections.withConnection(
+                            connection -> requests.confirmUnlessMatched(connection, limits, part))));
             remaining.retainAll(new HashSet<>(matched));
             // One transaction for each body stays within the limits, even if all of them have to create signals.
             for (var identical : matched.stream()

@@ -53,6 +53,7 @@ public class SignalWriter {
     private final Ticker ticker;
     private final SignalsConfig signalsConfig;
     private final FenceTimeout fenceTimeout;
+    private final UploadParts parts;
     private final WriteFailures failures;
 
     SignalWriter(
@@ -76,7 +77,8 @@ public class SignalWriter {
         this.ticker = ticker;
         this.signalsConfig = signalsConfig;
         this.fenceTimeout = fenceTimeout;
-        this.failures = new WriteFailures(connections, meters, this::store);
+        this.parts = new UploadParts(fenceTimeout.limit(), ticker, this::store);
+        this.failures = new WriteFailures(connections, meters, parts, this::store);
     }
 
     /**
@@ -98,7 +100,7 @@ public class SignalWriter {
                 }
             }
             if (!toStore.isEmpty()) {
-                store(toStore);
+                parts.store(toStore);
             }
         } catch (RuntimeException | Error e) {
             batch.forEach(pending -> pending.completion().fail(e));
@@ -112,6 +114,7 @@ public class SignalWriter {
      */
     private boolean store(List<PendingSignal> batch) {
         var remaining = batch;
+        long startNanos = ticker.nanos();
         try {
             var result = insertNew(batch);
             if (result.isPresent()) {
@@ -124,9 +127,10 @@ public class SignalWriter {
             if (!remaining.isEmpty()) {
                 storeWithDeduplication(remaining);
             }
+            parts.recordSuccess(batch, Duration.ofNanos(ticker.nanos() - startNanos));
             return true;
         } catch (FenceException | PoolExhaustedException | SQLException e) {
-            return failures.handle(remaining, e);
+            return failures.handle(remaining, e, Duration.ofNanos(ticker.nanos() - startNanos));
         }
     }
 
@@ -191,12 +195,25 @@ public class SignalWriter {
             meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
         }
 
+        stored = withoutOwnDuplicates(storable, stored);
         // The transaction of a resend can also store a late signal.
         recordSuccess(stored.stream()
                 .anyMatch(row -> !(row instanceof Stored.SameBody || row instanceof Stored.DifferentBody)));
         for (int i = 0; i < storable.size(); i++) {
             complete(storable.get(i), stored.get(i), term);
         }
+    }
+
+    /** A row that matches itself was inserted by an earlier attempt whose outcome was unknown. */
+    private static List<Stored> withoutOwnDuplicates(List<PendingSignal> batch, List<Stored> outcomes) {
+        var corrected = new ArrayList<Stored>(outcomes.size());
+        for (int i = 0; i < outcomes.size(); i++) {
+            var outcome = outcomes.get(i);
+            boolean matched = outcome instanceof Stored.SameBody || outcome instanceof Stored.Resent;
+            boolean own = outcome.id().equals(batch.get(i).row().id());
+            corrected.add(matched && own ? new Stored.Inserted(outcome.id()) : outcome);
+        }
+        return corrected;
     }
 
     /**

@@ -4,10 +4,12 @@ import io.incumbent.election.FenceException;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.driver.TransferTimeoutException;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -17,27 +19,40 @@ final class WriteFailures {
 
     private final ConnectionPool connections;
     private final IntakeMeters meters;
+    private final UploadParts parts;
     private final Predicate<List<PendingSignal>> store;
 
     /** @param store tries a part of the batch again, and returns false if the database was unavailable */
-    WriteFailures(ConnectionPool connections, IntakeMeters meters, Predicate<List<PendingSignal>> store) {
+    WriteFailures(
+            ConnectionPool connections, IntakeMeters meters, UploadParts parts, Predicate<List<PendingSignal>> store) {
         this.connections = connections;
         this.meters = meters;
+        this.parts = parts;
         this.store = store;
     }
 
     /**
-     * Bisects the batch if PostgreSQL certainly rejected its data. After any other failure, responds that the database
-     * is unavailable and returns false, although a commit whose outcome is unknown may have stored the signals.
+     * Bisects the batch if PostgreSQL certainly rejected its data, and repeats it in smaller parts if it ran out of
+     * time. After any other failure, responds that the database is unavailable and returns false, although a commit
+     * whose outcome is unknown may have stored the signals.
      */
-    boolean handle(List<PendingSignal> batch, Exception error) {
+    boolean handle(List<PendingSignal> batch, Exception error, Duration elapsed) {
         var cause = error instanceof FenceException ? error.getCause() : error;
         if (cause instanceof SQLException sqlException
                 && SqlStates.isDataError(sqlException)
                 && !(error instanceof FenceException.OutcomeUnknown)) {
             return bisect(batch, sqlException);
         }
-        meters.recordStoreFailure(error);
+        var failure = error;
+        if (cause instanceof SQLException sqlException
+                && TransferTimeoutException.classify(sqlException, elapsed)
+                        instanceof TransferTimeoutException timeout) {
+            if (UploadParts.canRepeat(batch)) {
+                return parts.repeat(batch);
+            }
+            failure = timeout;
+        }
+        meters.recordStoreFailure(failure);
         completeAll(batch, new IntakeResult.Unavailable());
         return false;
     }
