@@ -34,7 +34,7 @@ demo: demo-check $(BUILT) ## Run three instances on embedded stores. INSTANCES=5
 demo-check:
 	@exec scripts/check-demo
 dev: ## Run one instance in Quarkus development mode, with live reload. It starts the stores that are not configured
-	@exec scripts/dev
+	@. scripts/common.sh && require_writable_target && exec .mvn/with-jdk mvn quarkus:dev
 stores: $(BUILT) ## Run PostgreSQL and Redis on their default ports until you press Ctrl-C
 	@exec scripts/run-class io.incumbent.demo.Stores
 # dash would drop the variables that have a dot in their names.

@@ -382,8 +382,8 @@
                   <message>JDK 25 is required, but Maven runs on ${java.version}. Set JAVA_HOME, or use make.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
-                  <message>Maven ${maven.version} is too old. Install Maven 3.8 or later.</message>
+                  <version>[3.10,)</version>
+                  <message>Maven ${maven.version} is too old. Install Maven 3.10 or later, or use make.</message>
                 </requireMavenVersion>
               </rules>
             </configuration>
