@@ -4,7 +4,7 @@ version: 2
 updates:
   # The version tags in most workflows, and the pinned commits and their version comments in release.yml.
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/toolchains]
     schedule:
       interval: weekly
     groups:

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Runs a scheduled job on only one of several replicas. Usage: java Scheduler.java PORT JDBC_URL
  *
- * <p>The PostgreSQL JDBC driver must be on the class path. Java 22 and later find {@link Leader} automatically if it
- * is in the same directory.
+ * <p>The PostgreSQL JDBC driver must be on the class path. Java finds {@link Leader} automatically if it is in the
+ * same directory.
  */
 public class Scheduler {
 

@@ -10,7 +10,7 @@ name: webhooks
 
 services:
   application:
-    image: ${APPLICATION_IMAGE:-docker.io/library/python:3.14-slim}
+    image: ${APPLICATION_IMAGE:-docker.io/library/python:3.15-slim}
     command: [python3, /examples/webhooks.py, "${APPLICATION_PORT:-3000}"]
     volumes: ["./:/examples:ro"]
     network_mode: host

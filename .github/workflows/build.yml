@@ -29,6 +29,7 @@ jobs:
           java-version: "25"
           cache: maven
           github-token: ${{ github.token }}
+      - uses: ./.github/actions/toolchains
       # It uses sudo to install the packages in .ci/packages, and to run the tests that need root.
       - run: .ci/run
         env:

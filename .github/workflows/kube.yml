@@ -22,6 +22,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: ./.github/actions/toolchains
       - uses: azure/setup-helm@v4
         with:
           version: v3.19.0

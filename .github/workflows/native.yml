@@ -26,6 +26,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: ./.github/actions/toolchains
       - run: .ci/install-packages native
       - name: Build the binary
         run: make native

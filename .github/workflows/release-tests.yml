@@ -26,6 +26,7 @@ jobs:
           distribution: mandrel
           java-version: "25"
           github-token: ${{ github.token }}
+      - uses: ./.github/actions/toolchains
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/install-packages tests native platforms patroni
       - run: make test-release SLICE=all

@@ -47,7 +47,7 @@ func TestLogsEachCauseOncePerOutage(t *testing.T) {
 func TestLimitsTheCausesOfAnOutage(t *testing.T) {
 	f := newFixture(t)
 	causes := outageCauses{}
-	for i := 0; i < 100; i++ {
+	for i := range 100 {
 		causes.logIfNew(f.socket, fmt.Errorf("cause %d", i))
 	}
 	f.expectLog("retrying", maxOutageCauses)

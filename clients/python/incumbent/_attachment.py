@@ -1,7 +1,5 @@
 """The state that the work shares with the client's private thread."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import os

@@ -1,7 +1,5 @@
 """The clock for deadlines. All times and durations in this package are in seconds."""
 
-from __future__ import annotations
-
 import math
 import time
 

@@ -1,7 +1,5 @@
 """The socket to the instance."""
 
-from __future__ import annotations
-
 import os
 import socket
 import threading

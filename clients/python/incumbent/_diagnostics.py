@@ -1,7 +1,5 @@
 """Warnings about problems that the client never raises."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import os

@@ -1,7 +1,5 @@
 """Decides which exceptions of the work count as failures."""
 
-from __future__ import annotations
-
 import logging
 
 from ._term import Term

@@ -1,7 +1,5 @@
 """Terms that need no instance, for local development and unit tests."""
 
-from __future__ import annotations
-
 import logging
 import math
 

@@ -1,7 +1,5 @@
 """The client's side of the session protocol."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 

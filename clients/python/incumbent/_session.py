@@ -1,7 +1,5 @@
 """The application's entry point."""
 
-from __future__ import annotations
-
 import contextlib
 import inspect
 import os

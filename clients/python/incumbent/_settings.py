@@ -1,7 +1,5 @@
 """Resolves a session's arguments and environment variables."""
 
-from __future__ import annotations
-
 import os
 
 _SOCKET_VARIABLE = "INCUMBENT_APPLICATION_SOCKET"

@@ -5,8 +5,6 @@ handler would not be enough: Python discards signals that arrive right after a f
 call. The child therefore gets the default action.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

@@ -1,7 +1,5 @@
 """Runs asynchronous work. The connection stays on the private thread, so a blocked event loop cannot delay renewals."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math

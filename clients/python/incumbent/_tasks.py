@@ -1,14 +1,9 @@
 """Waiting in asyncio without abandoning what is awaited."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TypeVar
-
-_T = TypeVar("_T")
 
 
-async def finish(future: asyncio.Future[_T]) -> _T:
+async def finish[T](future: asyncio.Future[T]) -> T:
     """Awaits the future without canceling it. A cancellation of the caller is raised once the future is done."""
     cancellation = None
     while not future.done():

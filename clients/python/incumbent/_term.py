@@ -1,20 +1,15 @@
 """The permission that the work receives."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars
 import math
 import os
 from collections.abc import Callable
-from typing import TypeVar
 
 from ._clock import read_clock
 from ._tasks import finish
 from ._waiting import Latch
-
-_T = TypeVar("_T")
 
 # The term of the asyncio work that the current task belongs to.
 supervised_term: contextvars.ContextVar[Term | None] = contextvars.ContextVar("incumbent_term", default=None)
@@ -84,7 +79,8 @@ class Term:
             self._stopped.wait(min(end, self._stop_at) - now)
         return False
 
-    async def to_thread(self, function: Callable[..., _T], /, *args: object, **kwargs: object) -> _T:
+    # The compatibility baseline records the name of the type parameter.
+    async def to_thread[_T](self, function: Callable[..., _T], /, *args: object, **kwargs: object) -> _T:  # noqa: UP049
         """Like asyncio.to_thread(), but a stop waits for the function."""
         context = contextvars.copy_context()
         was_stopping = self._stopped.is_set

@@ -1,7 +1,5 @@
 """Ways to wake a thread that are safe in a signal handler."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os
@@ -22,7 +20,7 @@ class Wakeup:
         for descriptor in (self._reader, self._writer):
             os.set_blocking(descriptor, False)
             finalizer = weakref.finalize(self, _close_in_process, self._pid, descriptor)
-            finalizer.atexit = False  # type: ignore[misc]  # The type stubs omit this property.
+            finalizer.atexit = False
 
     def notify(self) -> None:
         if os.getpid() == self._pid:

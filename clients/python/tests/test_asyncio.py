@@ -1,6 +1,4 @@
 import asyncio
-import sys
-import unittest
 
 import incumbent
 
@@ -57,7 +55,6 @@ class AsyncioTest(ClientTest):
     def test_confirms_a_stop_after_the_cleanup(self):
         self.assert_confirms_after_cleanup("asyncio.run(serve(work))")
 
-    @unittest.skipIf(sys.version_info < (3, 11), "needs TaskGroup")
     def test_waits_for_a_task_group(self):
         self.assert_confirms_after_cleanup("""
             async def parent(term):
@@ -99,7 +96,6 @@ class AsyncioTest(ClientTest):
         self.assertEqual(peer.reply_until_ended("STOP 7 600000"), "FAILED 7")
         self.assertEqual(peer.reply("WAIT"), "IDLE")
 
-    @unittest.skipIf(sys.version_info < (3, 11), "needs TaskGroup")
     def test_thread_does_not_hide_the_failure_of_a_sibling_task(self):
         peer = self.start_work("""
             import logging

@@ -1,6 +1,6 @@
 module application
 
-go 1.21
+go 1.27.0
 
 require incumbent v0.0.0
 

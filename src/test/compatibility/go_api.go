@@ -49,8 +49,8 @@ func describe(owner string, object types.Object) {
 func describeType(name string, t types.Type) {
 	if fields, ok := t.Underlying().(*types.Struct); ok {
 		fmt.Println(name, "type struct")
-		for i := 0; i < fields.NumFields(); i++ {
-			describe(name, fields.Field(i))
+		for field := range fields.Fields() {
+			describe(name, field)
 		}
 	} else {
 		fmt.Println(name, "type", format(t.Underlying()))
@@ -60,8 +60,8 @@ func describeType(name string, t types.Type) {
 	}
 	for owner, receiver := range map[string]types.Type{name: t, "*" + name: types.NewPointer(t)} {
 		methods := types.NewMethodSet(receiver)
-		for i := 0; i < methods.Len(); i++ {
-			describe(owner, methods.At(i).Obj())
+		for method := range methods.Methods() {
+			describe(owner, method.Obj())
 		}
 	}
 }

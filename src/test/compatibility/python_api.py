@@ -1,15 +1,19 @@
 """Prints the public API of the Python client in the given directory, for the compatibility baseline."""
 
-from __future__ import annotations
-
 import ast
 import importlib
 import inspect
 import sys
-from collections.abc import Iterator
+from annotationlib import Format
+from collections.abc import Callable, Iterator
 
 # Only the client creates terms.
 INTERNAL = {"Term.__init__"}
+
+
+def signature_of(function: Callable[..., object]) -> inspect.Signature:
+    """Returns the signature, with its annotations as they are written in the source."""
+    return inspect.signature(function, annotation_format=Format.STRING)
 
 
 def describe(name: str, value: object) -> Iterator[str]:
@@ -22,14 +26,14 @@ def describe(name: str, value: object) -> Iterator[str]:
             if (special or not member.startswith("_")) and f"{name}.{member}" not in INTERNAL:
                 yield from describe(f"{name}.{member}", attribute)
     elif isinstance(value, property) and value.fget:
-        yield f"{name} property {inspect.signature(value.fget).return_annotation}"
+        yield f"{name} property {signature_of(value.fget).return_annotation}"
         if value.fset:
             yield f"{name} writable"
     elif isinstance(value, (staticmethod, classmethod)):
         yield f"{name} {type(value).__name__}"
         yield from describe(name, value.__func__)
     elif inspect.isfunction(value):
-        signature = inspect.signature(value)
+        signature = signature_of(value)
         kind = "async def" if inspect.iscoroutinefunction(value) or inspect.isasyncgenfunction(value) else "def"
         yield f"{name} {kind} -> {signature.return_annotation}"
         yield from describe_parameters(name, signature)

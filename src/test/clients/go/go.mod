@@ -1,6 +1,6 @@
 module worker
 
-go 1.21
+go 1.27.0
 
 require incumbent v0.0.0
 

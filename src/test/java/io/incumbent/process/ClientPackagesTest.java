@@ -148,7 +148,7 @@ class ClientPackagesTest {
         copyFirstExample(Path.of("clients/java/README.md"), "java", project.resolve("Main.java"));
         shell.run(project, """
                 cp "$DRIVER" ../bundle/io/incumbent/incumbent-client/*/*[0-9].jar .
-                "$JDK/bin/javac" --release 17 -cp '*' Main.java
+                "$JDK/bin/javac" --release 25 -cp '*' Main.java
                 """);
 
         assertWorksAndExits(project, "\"$JDK/bin/java\" -cp '.:*' Main");
