@@ -11,7 +11,7 @@
     <dependency>
       <groupId>org.redisson</groupId>
       <artifactId>redisson</artifactId>
-      <version>4.8.0</version>
+      <version>4.9.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
@@ -21,7 +21,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.6</version>
+      <version>3.10.0</version>
     </dependency>
     <dependency>
       <!-- The ZooKeeper server needs these two libraries but does not include them transitively. -->
@@ -32,7 +32,7 @@
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.8</version>
+      <version>1.1.10.13</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
