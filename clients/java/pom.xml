@@ -35,16 +35,16 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
-    <compiler-plugin.version>3.14.0</compiler-plugin.version>
-    <surefire.version>3.5.4</surefire.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
-    <source-plugin.version>3.3.1</source-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire.version>3.7.0</surefire.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
-    <build-helper.version>3.6.0</build-helper.version>
+    <build-helper.version>3.9.1</build-helper.version>
     <error-prone.version>2.45.0</error-prone.version>
     <nullaway.version>0.12.12</nullaway.version>
-    <spotless.version>3.1.0</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
 
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
@@ -65,13 +65,13 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
-      <version>3.27.6</version>
+      <version>3.27.7</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
