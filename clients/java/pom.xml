@@ -30,8 +30,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <quarkus.version>3.33.2</quarkus.version>
-    <jackson.version>2.21.9</jackson.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
+    <netty.version>4.1.142.Final</netty.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
