@@ -81,7 +81,7 @@ public final class PgBouncer implements AutoCloseable {
         // Every user must be listed. The passwords are empty because the server uses trust authentication.
         Files.writeString(
                 users,
-                Stream.of(PostgresServer.USER, "incumbent", "incumbent_owner")
+                Stream.of(PostgresServer.USER, "incumbent", "incumbent_owner", "shop")
                         .map("\"%s\" \"\"\n"::formatted)
                         .collect(Collectors.joining()));
         var merged = new HashMap<>(Map.of(
@@ -111,6 +111,10 @@ public final class PgBouncer implements AutoCloseable {
                 List.of("[databases]", "* = host=" + serverHost + " port=" + serverPort, "[pgbouncer]"));
         settings.forEach((key, value) -> lines.add(key + " = " + value));
         return lines;
+    }
+
+    public int port() {
+        return port;
     }
 
     /** Returns a URL that reaches the database of {@code serverUrl} through PgBouncer. */

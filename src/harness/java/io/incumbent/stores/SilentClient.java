@@ -2,12 +2,15 @@ package io.incumbent.stores;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 
 /** A PostgreSQL client that never finishes its request, which no timeout before PostgreSQL 17 notices. */
 public final class SilentClient implements AutoCloseable {
@@ -21,15 +24,20 @@ public final class SilentClient implements AutoCloseable {
 
     /** Logs in without a password. */
     public SilentClient(PostgresServer server, String database, String user) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
+        this(server.port(), database, user);
+    }
+
+    public SilentClient(int port, String database, String user) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
-        out = new DataOutputStream(socket.getOutputStream());
+        out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
         var parameters =
                 String.join("\0", "user", user, "database", database, "\0").getBytes(UTF_8);
         out.writeInt(8 + parameters.length);
         out.writeInt(PROTOCOL_VERSION);
         out.write(parameters);
+        out.flush(); // PgBouncer rejects a startup message that arrives in parts.
         readUntil('Z');
     }
 
@@ -51,11 +59,25 @@ public final class SilentClient implements AutoCloseable {
         write('H', "");
     }
 
+    /** Ends any COPY and the request, and reads the rest of the response. Fails if the session was terminated. */
+    public void finish() throws IOException {
+        write('c', "");
+        write('S', "");
+        readUntil('Z');
+    }
+
+    /** Waits until the server closes the connection. */
+    public void awaitTermination(Duration timeout) throws IOException {
+        socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+        in.transferTo(OutputStream.nullOutputStream());
+    }
+
     private void write(char type, String content) throws IOException {
         var bytes = content.getBytes(UTF_8);
         out.writeByte(type);
         out.writeInt(4 + bytes.length);
         out.write(bytes);
+        out.flush();
     }
 
     private void readUntil(char wanted) throws IOException {

@@ -18,7 +18,7 @@ final class FailoverObserver implements AutoCloseable {
                    concat_ws('/', CASE WHEN application_name LIKE '%JDBC%' THEN 'application' ELSE 'instance' END,
                              split_part(state, ' ', 1), wait_event,
                              (SELECT 'locking' FROM pg_locks l
-                               WHERE l.pid = a.pid AND locktype = 'advisory' AND granted LIMIT 1),
+                               WHERE l.pid = a.pid AND locktype = 'advisory' AND objsubid = 1 AND granted LIMIT 1),
                              round(extract(epoch FROM now() - cut), 1) || 's')
               FROM pg_stat_activity a, CAST(? AS timestamptz) cut
              WHERE wait_event IN ('ClientRead', 'ClientWrite') AND xact_start < cut AND now() > cut + interval '1 s'

@@ -6,6 +6,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.SyncMeters;
 import io.incumbent.election.store.SyncMeters.Operation;
 import io.incumbent.election.store.SyncMeters.Store;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.MonitoredPool;
@@ -170,8 +171,8 @@ public final class ElectionConnections implements PoolStates {
     @DataSource("coordination")
     static class CoordinationSession extends PoolSession {
 
-        CoordinationSession(Timing timing, SearchPath searchPath) {
-            super(timing.callTimeout(), timing.callTimeout(), searchPath);
+        CoordinationSession(Timing timing, SearchPath searchPath, InstanceIdentity identity) {
+            super(timing.callTimeout(), timing.callTimeout(), searchPath, identity.group());
         }
     }
 }

@@ -89,7 +89,7 @@ public final class LockWatch {
         loop.wake();
     }
 
-    /** Describes a transaction that blocks Incumbent and could not be ended. */
+    /** Describes a transaction that holds a lock that this instance's claim needs, and could not be ended. */
     public Optional<Diagnosis> blocker() {
         return blocker.map(LockHolder::diagnosis);
     }
@@ -99,7 +99,9 @@ public final class LockWatch {
         if (stopped || !database.isReady()) {
             return;
         }
-        var nextRegularRun = Deadline.after(interval, ticker.nanos());
+        // A stall that has only just begun is overlooked, and must still be noticed within the interval. The shorter
+        // period also keeps the inspections from always missing a blocked statement that repeats every renew interval.
+        var nextRegularRun = Deadline.after(interval.minus(LockInspector.MIN_WAIT), ticker.nanos());
         try {
             var result = connections.runWithoutQueueing(inspector::inspect);
             blocker = result.blocker();

@@ -1,8 +1,10 @@
 package io.incumbent.platform.database.connection;
 
 import io.agroal.api.AgroalPoolInterceptor;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.database.waits.GroupMarker;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
 import io.incumbent.platform.time.Durations;
@@ -19,7 +21,7 @@ import org.postgresql.PGConnection;
  *
  * <p>Behind a connection pooler, clients share sessions. There, {@link TransactionTimeouts} replaces the session
  * settings, and named prepared statements stay off. The settings are not sent in the startup packet, because PgBouncer
- * would reject them.
+ * would reject them. Either way, the connection's transactions hold the {@link GroupMarker}.
  *
  * <p>As in {@link PoolerCheck}, a connection is <em>direct</em>, without a pooler, if the process ID that the driver
  * received at login is the backend's. {@code FOR KEY SHARE} locks nothing here, but makes a pooler use the primary.
@@ -41,6 +43,7 @@ public class PoolSession implements AgroalPoolInterceptor {
             SELECT set_config('statement_timeout', :statement_timeout_ms::text, false),
                    set_config('idle_in_transaction_session_timeout', :idle_timeout_ms::text, false),
                    set_config('default_transaction_isolation', 'read committed', false),
+                   pg_try_advisory_lock_shared(:marker_key, hashtext(:group_name)),
                    CASE WHEN version() LIKE '%linux%'
                         THEN set_config('tcp_user_timeout', :silence_ms::text, false)
                              || set_config('tcp_keepalives_idle', '2', false)
@@ -67,15 +70,18 @@ public class PoolSession implements AgroalPoolInterceptor {
     private final Duration statementTimeout;
     private final Duration idleInTransactionTimeout;
     private final SearchPath searchPath;
+    private final String group;
 
     /** Creates the session settings of the traffic pool. */
     @Inject
-    PoolSession(PoolConfig config, SearchPath searchPath) {
-        this(config.statementTimeout(), config.idleInTransactionTimeout(), searchPath);
+    PoolSession(PoolConfig config, SearchPath searchPath, InstanceIdentity identity) {
+        this(config.statementTimeout(), config.idleInTransactionTimeout(), searchPath, identity.group());
     }
 
-    protected PoolSession(Duration statementTimeout, Duration idleInTransactionTimeout, SearchPath searchPath) {
+    protected PoolSession(
+            Duration statementTimeout, Duration idleInTransactionTimeout, SearchPath searchPath, String group) {
         this.searchPath = searchPath;
+        this.group = group;
         this.statementTimeout = statementTimeout;
         this.idleInTransactionTimeout = idleInTransactionTimeout;
     }
@@ -90,6 +96,7 @@ public class PoolSession implements AgroalPoolInterceptor {
                 PoolerCheck.enableNamedStatements(connection);
             } else {
                 new TransactionTimeouts(statementTimeout, idleInTransactionTimeout).applyTo(connection);
+                GroupMarker.applyToTransactions(connection, group);
             }
             if (session.mayBeStalled()) {
                 ReplicationWaits.suspectStall(connection, statementTimeout);
@@ -111,6 +118,8 @@ public class PoolSession implements AgroalPoolInterceptor {
         var settings = APPLY_SETTINGS
                 .with("backend_pid", backendPid)
                 .with("statement_timeout_ms", statementTimeout)
+                .with("marker_key", GroupMarker.KEY)
+                .with("group_name", group)
                 .with("idle_timeout_ms", idleInTransactionTimeout)
                 .with("silence_ms", Durations.max(idleInTransactionTimeout, MIN_HOST_SILENCE));
         try {

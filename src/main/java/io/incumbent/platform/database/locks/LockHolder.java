@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param transaction the virtual transaction ID, which PostgreSQL also reveals to other roles
  * @param clientWait identifies the point at which the backend waits for its client, and changes with every message. It
  *     is empty if the backend is busy, or if its activity is hidden from this role.
- * @param hasWaiter whether a statement on Incumbent's tables is waiting for this transaction
+ * @param hasWaiter whether a migration or a statement of this group is waiting for this transaction
+ * @param blocksClaim whether it is known to hold a row or a table that a takeover in this group needs
  */
 public record LockHolder(
         int pid,
@@ -21,6 +22,7 @@ public record LockHolder(
         Kind kind,
         Optional<String> clientWait,
         boolean hasWaiter,
+        boolean blocksClaim,
         String role,
         String application) {
 
@@ -36,20 +38,19 @@ public record LockHolder(
     /** The holder of the schema lock. */
     public record Migration(boolean locksTables) implements Kind {}
 
-    /** A {@link BodyTransfer}. */
+    /** A {@link BodyTransfer} of this group. */
     public record Transfer() implements Kind {}
 
     /**
-     * A transaction that is in the middle of receiving a request from its client or sending a response. It counts as
-     * blocking even if no statement waits for it, because the queue skips the rows that it has locked, and because a
-     * claim must not have to wait.
+     * An unfenced write of this group that is in the middle of a request or a response, where no timeout of the server
+     * applies. It has a limit even if no statement waits for it, because the queue skips the rows that it has locked.
      */
     public record Exchange() implements Kind {}
 
-    /** Any other writer, such as an operator's transaction or another group's fenced transaction. */
+    /** Any other writer, such as an operator's transaction or another group's. */
     public record Writer() implements Kind {}
 
-    /** A transaction that has locked a table or rows without writing, such as an administrator's. */
+    /** Someone else's transaction that has locked a table or rows without writing, such as an administrator's. */
     public record Maintenance() implements Kind {}
 
     public boolean holdsFence() {

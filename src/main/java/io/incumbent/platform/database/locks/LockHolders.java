@@ -3,11 +3,13 @@ package io.incumbent.platform.database.locks;
 import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.database.waits.GroupMarker;
 import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 
 /** Lists and terminates the holders of Incumbent's locks. The connection must be in autocommit mode. */
@@ -24,22 +26,54 @@ public final class LockHolders {
     private static final String FILE = "platform/lock_holders.sql";
     private static final SqlStatement SET_UP = SqlStatement.load(FILE, "begin");
     private static final SqlStatement SELECT_HOLDERS = SqlStatement.load(FILE, "select_holders");
+    private static final SqlStatement SELECT_ROW_HOLDER = SqlStatement.load(FILE, "select_row_holder");
     private static final SqlStatement TERMINATE = SqlStatement.load(FILE, "terminate");
 
     private LockHolders() {}
 
     /** Lists the holders of the group's fence lock, of the schema lock, and of locks on Incumbent's tables. */
     public static List<LockHolder> read(Connection connection, String group) throws SQLException {
-        Sql.RowMapper<LockHolder> mapper = row -> new LockHolder(
-                row.getInt("pid"),
-                row.getString("virtualtransaction"),
-                readKind(row),
-                Sql.optionalString(row, "client_wait"),
-                row.getBoolean("has_waiter"),
-                Sql.optionalString(row, "role_name").orElse(""),
-                Sql.optionalString(row, "application_name").orElse(""));
-        return SET_UP.then(SELECT_HOLDERS.with("group_name", group).with("schema_key", SCHEMA_LOCK_KEY))
-                .query(connection, mapper);
+        var select = SELECT_HOLDERS
+                .with("group_name", group)
+                .with("schema_key", SCHEMA_LOCK_KEY)
+                .with("marker_key", GroupMarker.KEY);
+        return query(
+                connection,
+                select,
+                row -> new LockHolder(
+                        row.getInt("pid"),
+                        row.getString("virtualtransaction"),
+                        readKind(row),
+                        Sql.optionalString(row, "client_wait"),
+                        row.getBoolean("has_waiter"),
+                        row.getBoolean("blocks_claim") || holdsRow(connection, group, row),
+                        Sql.optionalString(row, "role_name").orElse(""),
+                        Sql.optionalString(row, "application_name").orElse("")));
+    }
+
+    /** Runs a query with the role that can see and terminate the most backends. */
+    static <T> List<T> query(Connection connection, SqlStatement query, Sql.RowMapper<T> mapper) throws SQLException {
+        return SET_UP.then(query).query(connection, mapper);
+    }
+
+    /** Row locks are not in {@code pg_locks}, so this reads the group's row if the holder has written to its table. */
+    private static boolean holdsRow(Connection connection, String group, ResultSet holder) throws SQLException {
+        var transactionIds = holder.getArray("term_writer_ids");
+        if (transactionIds == null) {
+            return false;
+        }
+        try {
+            return SELECT_ROW_HOLDER
+                    .with("group_name", group)
+                    .queryFirst(connection, row -> row.getString(1))
+                    .filter(Arrays.asList((Object[]) transactionIds.getArray())::contains)
+                    .isPresent();
+        } catch (SQLException e) {
+            if (SqlStates.isLockTimeout(e)) {
+                return false; // The group's statements wait for the table too, which reveals their blockers.
+            }
+            throw e;
+        }
     }
 
     private static LockHolder.Kind readKind(ResultSet row) throws SQLException {
@@ -51,11 +85,10 @@ public final class LockHolders {
         if (row.getBoolean("migrates")) {
             return new LockHolder.Migration(row.getBoolean("locks_table"));
         }
-        if (row.getBoolean("transfers")) {
+        if (row.getBoolean("own") && row.getBoolean("transfers")) {
             return new LockHolder.Transfer();
         }
-        // Leave another group's fenced transaction to that group's instances, which may allow it to stall for longer.
-        if (row.getBoolean("mid_exchange") && !row.getBoolean("other_fence")) {
+        if (row.getBoolean("own") && row.getBoolean("mid_exchange")) {
             return new LockHolder.Exchange();
         }
         return row.getBoolean("writes") ? new LockHolder.Writer() : new LockHolder.Maintenance();
@@ -64,11 +97,13 @@ public final class LockHolders {
     /** Terminates the backend. Returns false if it has progressed since it was listed, or if permission is denied. */
     static boolean terminate(Connection connection, LockHolder holder) throws SQLException {
         try {
-            return SET_UP.then(TERMINATE
-                            .with("pid", holder.pid())
-                            .with("client_wait", holder.clientWait().orElseThrow()))
-                    .queryFirst(connection, row -> row.getBoolean(1))
-                    .orElse(false);
+            return query(
+                            connection,
+                            TERMINATE
+                                    .with("pid", holder.pid())
+                                    .with("client_wait", holder.clientWait().orElseThrow()),
+                            row -> row.getBoolean(1))
+                    .contains(true);
         } catch (SQLException e) {
             if (isDenied(e)) {
                 return false;

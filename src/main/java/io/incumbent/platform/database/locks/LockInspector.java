@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.locks;
 
+import io.incumbent.platform.database.locks.Suspects.Suspect;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogRateLimiter;
@@ -14,26 +15,27 @@ import java.util.Optional;
 /** Terminates the lock holders that have stalled, and reports a blocker that remains. It is not thread-safe. */
 public final class LockInspector {
 
-    /** The inspection interval while a holder keeps its lock. It is short enough to catch a blocked claim waiting. */
+    /** The inspection interval during a body transfer. It is short enough to catch a blocked statement waiting. */
     public static final Duration SHORT_INTERVAL = Duration.ofMillis(400);
 
-    private static final Log LOG = Log.of(LockInspector.class);
+    /** An inspection overlooks a backend that has waited for less than this, as healthy ones do all the time. */
+    public static final Duration MIN_WAIT = Duration.ofMillis(200);
 
-    /** How long a holder must outlast its limit before it is reported, which leaves time to terminate it first. */
-    private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
+    private static final Log LOG = Log.of(LockInspector.class);
 
     /** How long to pause after a permission error, because PostgreSQL logs every denied statement. */
     private static final Duration DENIED_INTERVAL = Duration.ofMinutes(1);
 
     private final String group;
     private final StallTracker tracker;
+    private final Suspects suspects = new Suspects();
     private final Ticker ticker;
     private final LogRateLimiter warnings;
     private Optional<String> reportedKey = Optional.empty();
     private Optional<Deadline> deniedUntil = Optional.empty();
 
     /**
-     * @param blocker a transaction that blocks Incumbent and could not be ended
+     * @param blocker a transaction that blocks the next claim and could not be ended
      * @param dueAt when to inspect again, if that must not wait for the caller's regular interval
      */
     public record Result(Optional<LockHolder> blocker, Optional<Deadline> dueAt) {}
@@ -45,9 +47,36 @@ public final class LockInspector {
         this.warnings = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
     }
 
-    /** Inspects the locks once, on a connection in autocommit mode. */
+    /** Reads the locks only if a backend gives a reason to. The connection must be in autocommit mode. */
     public Result inspect(Connection connection) throws SQLException {
-        var holders = readHolders(connection);
+        return unlessDenied(() -> {
+            var current = suspects.poll(connection, tracker.holders(), ticker.nanos());
+            tracker.forget(holder -> current.stream().noneMatch(suspect -> suspect.pid() == holder.pid()));
+            if (suspects.areInspected(current) && !mustConfirmHolders(current)) {
+                return new Result(Optional.empty(), nextInspection());
+            }
+            var result = readAndTerminate(connection);
+            suspects.markInspected(current);
+            return result;
+        });
+    }
+
+    /** Always reads the locks, so it also finds a session that holds the schema lock outside a transaction. */
+    public Result inspectLocks(Connection connection) throws SQLException {
+        return unlessDenied(() -> readAndTerminate(connection));
+    }
+
+    /** Returns whether a known holder is due to be terminated or reported, or waits at a point not yet recorded. */
+    private boolean mustConfirmHolders(List<Suspect> current) {
+        long now = ticker.nanos();
+        return Deadline.isDue(tracker.nextDeadline(), now)
+                || tracker.blocker(now).isPresent()
+                || tracker.holders().stream()
+                        .anyMatch(holder -> current.stream().anyMatch(suspect -> suspect.waitsElsewhereThan(holder)));
+    }
+
+    private Result readAndTerminate(Connection connection) throws SQLException {
+        var holders = LockHolders.read(connection, group);
         long now = ticker.nanos();
         boolean terminatedAny = false;
         for (var holder : tracker.observe(holders, now)) {
@@ -57,17 +86,19 @@ public final class LockInspector {
                         .append(holder.details()));
             }
         }
-        Optional<LockHolder> blocker = terminatedAny ? Optional.empty() : tracker.blocker(REPORT_DELAY, now);
-        blocker.ifPresent(this::reportOnce);
-        return new Result(blocker, nextInspection(now));
+        if (terminatedAny) {
+            return new Result(Optional.empty(), nextInspection());
+        }
+        tracker.claimBlocker(now).or(() -> tracker.blocker(now)).ifPresent(this::reportOnce);
+        return new Result(tracker.claimBlocker(now), nextInspection());
     }
 
-    private Optional<Deadline> nextInspection(long now) {
+    private Optional<Deadline> nextInspection() {
         var nextStall = tracker.nextDeadline();
-        if (!tracker.hasLastingHolder(now)) {
+        if (tracker.holders().stream().noneMatch(holder -> holder.kind() instanceof LockHolder.Transfer)) {
             return nextStall;
         }
-        var soon = Deadline.after(SHORT_INTERVAL, now);
+        var soon = Deadline.after(SHORT_INTERVAL, ticker.nanos());
         return Optional.of(nextStall.map(soon::earlier).orElse(soon));
     }
 
@@ -88,12 +119,11 @@ public final class LockInspector {
         }
     }
 
-    private List<LockHolder> readHolders(Connection connection) throws SQLException {
-        if (deniedUntil.isPresent() && !deniedUntil.get().hasPassed(ticker.nanos())) {
-            return List.of();
-        }
+    private Result unlessDenied(Inspection inspection) throws SQLException {
         try {
-            return LockHolders.read(connection, group);
+            if (!Deadline.isPending(deniedUntil, ticker.nanos())) {
+                return inspection.run();
+            }
         } catch (SQLException e) {
             if (!LockHolders.isDenied(e)) {
                 throw e;
@@ -102,7 +132,11 @@ public final class LockInspector {
                 LOG.warn(LockHolders.DENIED.toLogMessage());
             }
             deniedUntil = Optional.of(Deadline.after(DENIED_INTERVAL, ticker.nanos()));
-            return List.of();
         }
+        return new Result(Optional.empty(), Optional.empty());
+    }
+
+    private interface Inspection {
+        Result run() throws SQLException;
     }
 }

@@ -10,7 +10,7 @@ public interface StallLimits {
     /**
      * Returns the limit, or empty if the holder must not be terminated.
      *
-     * @param blocking whether a statement has been seen waiting for this transaction
+     * @param blocking whether the transaction has been seen in the way of this group or of a migration
      */
     Optional<Duration> of(LockHolder.Kind kind, boolean blocking);
 

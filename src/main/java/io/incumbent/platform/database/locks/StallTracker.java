@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Tracks the transactions that hold Incumbent's locks across successive queries. A holder is due for termination once
@@ -18,24 +20,37 @@ import java.util.Optional;
  */
 final class StallTracker {
 
+    /** How long a holder must outlast its limit before it is reported, which leaves time to terminate it first. */
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
+
     /**
      * What is known about one transaction.
      *
      * @param firstSeen when it was first seen with a lock
      * @param unchangedSince when it was last seen to make progress, or was last due for termination
-     * @param blocking whether a statement has ever waited for it. It stays true after that statement has timed out.
+     * @param blocking whether it has ever been in the way. It stays true after the waiting statement has timed out.
+     * @param blocksClaim whether it has ever been in the way of a takeover
      */
-    private record Observation(LockHolder holder, long firstSeen, long unchangedSince, boolean blocking) {
+    private record Observation(
+            LockHolder holder, long firstSeen, long unchangedSince, boolean blocking, boolean blocksClaim) {
 
         Observation followedBy(LockHolder current, long now) {
             boolean unchanged = current.clientWait().equals(holder.clientWait());
             return new Observation(
-                    current, firstSeen, unchanged ? unchangedSince : now, blocking || current.hasWaiter());
+                    current,
+                    firstSeen,
+                    unchanged ? unchangedSince : now,
+                    blocking || current.hasWaiter() || current.blocksClaim(),
+                    blocksClaim || current.blocksClaim());
+        }
+
+        Observation restartedAt(long now) {
+            return new Observation(holder, firstSeen, now, blocking, blocksClaim);
         }
     }
 
     private final StallLimits limits;
-    private Map<String, Observation> observations = Map.of();
+    private Map<String, Observation> observations = new HashMap<>();
 
     StallTracker(StallLimits limits) {
         this.limits = limits;
@@ -52,11 +67,13 @@ final class StallTracker {
         var stalled = new ArrayList<LockHolder>();
         for (var holder : holders) {
             var seen = observations
-                    .getOrDefault(holder.key(), new Observation(holder, now, now, /* blocking= */ false))
+                    .getOrDefault(
+                            holder.key(),
+                            new Observation(holder, now, now, /* blocking= */ false, /* blocksClaim= */ false))
                     .followedBy(holder, now);
             if (Deadline.isDue(deadline(seen), now)) {
                 stalled.add(holder);
-                seen = new Observation(holder, seen.firstSeen(), /* unchangedSince= */ now, seen.blocking());
+                seen = seen.restartedAt(now);
             }
             next.put(holder.key(), seen);
         }
@@ -71,24 +88,40 @@ final class StallTracker {
                 .reduce(Deadline::earlier);
     }
 
-    /** Returns whether any holder was already seen before the latest query, whose time is {@code now}. */
-    boolean hasLastingHolder(long now) {
-        return observations.values().stream().anyMatch(seen -> seen.firstSeen() != now);
+    List<LockHolder> holders() {
+        return observations.values().stream().map(Observation::holder).toList();
     }
 
-    /**
-     * Returns the oldest holder that blocks a statement or the next claim, and has held its lock for {@code grace}
-     * longer than its limit. For a holder that is never terminated and so has no limit, {@code grace} alone applies.
-     */
-    Optional<LockHolder> blocker(Duration grace, long now) {
-        return observations.values().stream()
+    /** Forgets the matching holders, except those that have been in the way. */
+    void forget(Predicate<LockHolder> harmless) {
+        observations.values().removeIf(seen -> !seen.blocking() && harmless.test(seen.holder()));
+    }
+
+    /** Returns the oldest overdue holder that blocks a statement or the next claim. */
+    Optional<LockHolder> blocker(long now) {
+        return overdue(now)
                 .filter(seen -> seen.blocking() || seen.holder().holdsFence())
+                .map(Observation::holder)
+                .findFirst();
+    }
+
+    /** Returns the oldest overdue holder that blocks the next claim. */
+    Optional<LockHolder> claimBlocker(long now) {
+        return overdue(now)
+                .filter(seen -> seen.blocksClaim() || seen.holder().holdsFence())
+                .map(Observation::holder)
+                .findFirst();
+    }
+
+    /** Returns the holders that have outlasted their limit, if any, by the report delay. The oldest comes first. */
+    private Stream<Observation> overdue(long now) {
+        return observations.values().stream()
                 .filter(seen -> {
                     var limit = limits.of(seen.holder().kind(), seen.blocking()).orElse(Duration.ZERO);
-                    return Deadline.after(limit.plus(grace), seen.firstSeen()).hasPassed(now);
+                    return Deadline.after(limit.plus(REPORT_DELAY), seen.firstSeen())
+                            .hasPassed(now);
                 })
-                .max(Comparator.comparingLong(seen -> now - seen.firstSeen()))
-                .map(Observation::holder);
+                .sorted(Comparator.comparingLong(seen -> seen.firstSeen() - now));
     }
 
     /** Returns when to terminate the holder, or empty if it has no limit or is not seen waiting for its client. */

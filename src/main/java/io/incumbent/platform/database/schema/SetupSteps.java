@@ -74,7 +74,7 @@ record SetupSteps(
                     status.markWaiting(
                             DatabaseState.ACQUIRING_LOCK, waitReason.get().toLogMessage());
                     if (nextInspection.hasPassed(ticker.nanos())) {
-                        inspector.inspect(connection); // Terminates the lock holder if it has stalled.
+                        inspector.inspectLocks(connection); // Terminates the lock holder if it has stalled.
                         nextInspection = Deadline.after(INSPECTION_INTERVAL, ticker.nanos());
                     }
                 }

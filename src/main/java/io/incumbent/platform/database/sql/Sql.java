@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.sql;
 
+import io.incumbent.platform.database.waits.GroupMarker;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
 import java.sql.Connection;
@@ -68,6 +69,18 @@ public final class Sql {
             var allValues = new ArrayList<@Nullable Object>(timeouts.values());
             allValues.addAll(values);
             return new Request(TransactionTimeouts.SQL + ";\n" + sql, allValues, cached, indivisible || autoCommit);
+        }
+
+        /**
+         * Prepends the marker lock. PostgreSQL rejects the choice of an isolation level after a query, so that choice
+         * stays first. The marker then takes its position among the results.
+         */
+        private Request markedFor(String group, boolean autoCommit) {
+            var allValues = new ArrayList<@Nullable Object>(List.of(GroupMarker.KEY, group));
+            allValues.addAll(values);
+            int start = sql.startsWith("SET TRANSACTION") ? sql.indexOf(';') + 1 : 0;
+            var marked = sql.substring(0, start) + GroupMarker.SQL + ";\n" + sql.substring(start);
+            return new Request(marked, allValues, cached, indivisible || autoCommit);
         }
     }
 
@@ -168,7 +181,9 @@ public final class Sql {
 
     private static <T> T send(Connection connection, Request request, ResultReader<T> reader) throws SQLException {
         var timeouts = TransactionTimeouts.neededBefore(connection, request.sql());
-        var complete = timeouts.isPresent() ? request.precededBy(timeouts.get(), connection.getAutoCommit()) : request;
+        var group = GroupMarker.neededOn(connection);
+        var marked = group.isPresent() ? request.markedFor(group.get(), connection.getAutoCommit()) : request;
+        var complete = timeouts.isPresent() ? marked.precededBy(timeouts.get(), connection.getAutoCommit()) : marked;
         try (var statement = connection.prepareStatement(complete.sql())) {
             if (!complete.cached()) {
                 statement.unwrap(PGStatement.class).setPrepareThreshold(0);
@@ -181,6 +196,9 @@ public final class Sql {
             ReplicationWaits.requireNotCanceled(statement);
             if (timeouts.isPresent()) {
                 statement.getMoreResults(); // Skips the result of the query that sets the timeouts.
+            }
+            if (group.isPresent()) {
+                statement.getMoreResults();
             }
             return reader.read(statement);
         }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.database.driver.LoginDriver;
 import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.TransactionLimits;
+import io.incumbent.platform.database.waits.GroupMarker;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;
@@ -31,7 +33,7 @@ import org.postgresql.PGConnection;
 class PoolerCheckTest {
 
     private static final PoolSession SESSION =
-            new PoolSession(Duration.ofMinutes(1), Duration.ofMinutes(1), new SearchPath(Optional.empty()));
+            new PoolSession(Duration.ofMinutes(1), Duration.ofMinutes(1), new SearchPath(Optional.empty()), "orders");
 
     private static PostgresServer server;
 
@@ -62,6 +64,25 @@ class PoolerCheckTest {
         try (var bouncer = PgBouncer.start(server, Map.of("pool_mode", mode));
                 var pooled = connect(bouncer.url(server.url()))) {
             assertThat(PoolerCheck.adaptToPooler(pooled)).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void marksEveryKindOfTransactionWithGroup(boolean pooled) throws SQLException {
+        var markers = "SELECT count(*) FROM pg_locks WHERE pid = pg_backend_pid() AND classid = " + GroupMarker.KEY
+                + " AND objid = hashtext('orders')::oid";
+        try (var bouncer = PgBouncer.start(server, Map.of("default_pool_size", "1"));
+                var connection = connect(pooled ? bouncer.url(server.url()) : server.url())) {
+            SESSION.onConnectionCreate(connection);
+            assertThat(Sql.query(connection, markers, row -> row.getInt(1))).containsExactly(1);
+
+            new TransactionLimits(Duration.ofMinutes(1)).begin(connection);
+            assertThat(query(connection, markers)).isEqualTo("1");
+            connection.commit();
+
+            // This query bypasses Sql, like that of another client.
+            assertThat(query(connection, markers)).isEqualTo(pooled ? "0" : "1");
         }
     }
 

@@ -27,7 +27,8 @@ record SessionPool(AgroalDataSource dataSource, ConnectionPool connections) impl
                                 .principal(new NamePrincipal(PostgresServer.USER)))));
         var config = TestConfig.of(
                 PoolConfig.class, Map.of("incumbent.pool.statement-timeout", statementTimeout.toMillis() + "ms"));
-        dataSource.setPoolInterceptors(List.of(new PoolSession(config, new SearchPath(Optional.empty()))));
+        dataSource.setPoolInterceptors(List.of(new PoolSession(
+                statementTimeout, config.idleInTransactionTimeout(), new SearchPath(Optional.empty()), "orders")));
         return new SessionPool(dataSource, new ConnectionPool(dataSource, config, new SimpleMeterRegistry()));
     }
 

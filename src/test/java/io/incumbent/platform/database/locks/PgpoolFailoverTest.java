@@ -87,7 +87,7 @@ class PgpoolFailoverTest {
 
     private LockInspector.Result inspectLater(Connection instance) throws SQLException {
         ticker.advance(Duration.ofMinutes(1));
-        return inspector.inspect(instance);
+        return inspector.inspectLocks(instance);
     }
 
     private static Connection holdFence(Pgpool pgpool) throws SQLException {

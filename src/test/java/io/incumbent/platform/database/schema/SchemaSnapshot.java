@@ -55,7 +55,7 @@ final class SchemaSnapshot {
 
     private static final String SELECT_LOCK_HOLDERS = """
             SELECT pid::text FROM pg_locks
-             WHERE locktype = 'advisory' AND granted
+             WHERE locktype = 'advisory' AND objsubid = 1 AND granted
                AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
             """;
 

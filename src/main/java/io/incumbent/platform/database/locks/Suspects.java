@@ -1,0 +1,70 @@
+package io.incumbent.platform.database.locks;
+
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.time.Deadline;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Finds reasons to read {@code pg_locks}, which copies every lock on the server. It polls only the activity of the
+ * backends, whose cost does not depend on their locks. Each reason counts once, however long it lasts. Not thread-safe.
+ */
+final class Suspects {
+
+    /** A transaction that is not seen waiting cannot be terminated. It can only be reported, which is less urgent. */
+    static final Duration LONG_TRANSACTION = Duration.ofSeconds(10);
+
+    private static final SqlStatement SELECT = SqlStatement.load("platform/lock_holders.sql", "select_suspects");
+
+    /**
+     * A backend that waits, or has an open transaction.
+     *
+     * @param key identifies the wait or the transaction
+     * @param clientWait as in {@link LockHolder}
+     */
+    record Suspect(int pid, String key, boolean waiting, Optional<String> clientWait) {
+
+        /** Returns whether this is the holder's backend, and has since begun another wait for its client. */
+        boolean waitsElsewhereThan(LockHolder holder) {
+            return pid == holder.pid() && clientWait.isPresent() && !clientWait.equals(holder.clientWait());
+        }
+    }
+
+    private Map<Suspect, Deadline> dueTimes = Map.of();
+    private List<Suspect> inspected = List.of();
+
+    /** Returns the backends that wait or have a long transaction, and those that one of the holders blocks. */
+    List<Suspect> poll(Connection connection, List<LockHolder> holders, long now) throws SQLException {
+        var query = SELECT.with("min_wait_ms", LockInspector.MIN_WAIT)
+                .with("holders", holders.stream().mapToInt(LockHolder::pid).toArray());
+        var all = LockHolders.query(
+                connection,
+                query,
+                row -> new Suspect(
+                        row.getInt("pid"),
+                        row.getString("key"),
+                        row.getBoolean("waiting"),
+                        Sql.optionalString(row, "client_wait")));
+        dueTimes = all.stream().distinct().collect(Collectors.toMap(suspect -> suspect, it -> dueTime(it, now)));
+        return all.stream().filter(it -> dueTime(it, now).hasPassed(now)).toList();
+    }
+
+    private Deadline dueTime(Suspect suspect, long now) {
+        return dueTimes.getOrDefault(
+                suspect, Deadline.after(suspect.waiting() ? Duration.ZERO : LONG_TRANSACTION, now));
+    }
+
+    boolean areInspected(List<Suspect> suspects) {
+        return inspected.containsAll(suspects);
+    }
+
+    void markInspected(List<Suspect> suspects) {
+        inspected = suspects;
+    }
+}
