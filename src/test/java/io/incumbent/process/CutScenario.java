@@ -161,7 +161,7 @@ enum CutScenario {
     JOB_RESULT("SET run_ended_at", NOTHING, JOB, NOTHING),
     OTHER_GROUPS_JOB_CLAIM("INTO leadership ", SURVIVOR_LEADS, victim(OTHER_GROUPS_JOB), SWITCHOVER),
 
-    MIGRATION_LOCK("pg_try_advisory_lock", EMPTY_SCHEMA, MIGRATE, NOTHING),
+    MIGRATION_LOCK("pg_try_advisory_lock\\(", EMPTY_SCHEMA, MIGRATE, NOTHING),
     MIGRATION("CREATE TABLE signals", EMPTY_SCHEMA, MIGRATE, NOTHING),
     // Running instances cannot terminate the owner's session, so the server must end it without help.
     MIGRATION_ALONE("CREATE TABLE signals", EMPTY_SCHEMA, victim(MIGRATE), TABLES_UNLOCKED),
