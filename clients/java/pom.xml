@@ -42,8 +42,8 @@
     <source-plugin.version>3.5.0</source-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <build-helper.version>3.9.1</build-helper.version>
-    <error-prone.version>2.45.0</error-prone.version>
-    <nullaway.version>0.12.12</nullaway.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
 

@@ -150,6 +150,7 @@ class NativeImageHeapTest {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     private boolean isForbidden(Object value) {
         return switch (value) {
             case ThreadLocalRandom _ -> false;

@@ -84,7 +84,7 @@ public final class InstanceProcess {
         var command = new ArrayList<>(JVM_COMMAND);
         command.addAll(AotCache.option(processes, program, JVM_COMMAND));
         command.addAll(List.of("-jar", program.toString()));
-        return command;
+        return List.copyOf(command);
     }
 
     public long pid() {

@@ -122,7 +122,7 @@ final class ProxiedRequest {
     }
 
     private static void removeReservedHeaders(HttpHeaders headers) {
-        var reserved = new HashSet<CharSequence>();
+        var reserved = new ArrayList<CharSequence>();
         headers.iteratorCharSequence().forEachRemaining(header -> {
             var name = header.getKey();
             boolean mayMatch = Character.toLowerCase(name.charAt(0)) == 'i'; // Skips the pattern for most names.

@@ -73,7 +73,7 @@ class DashboardMetricsTest {
         Selectors.displayedLabels(query).stream()
                 .filter(label -> !labels.contains(label))
                 .forEach(missing::add);
-        return missing;
+        return List.copyOf(missing);
     }
 
     private static List<String> findMissing(Selector selector, List<String> series) {

@@ -41,7 +41,7 @@ class ExamplesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Path EXAMPLES = Path.of("examples").toAbsolutePath();
 
-    private enum Language {
+    enum Language {
         PYTHON,
         JAVA,
         GO

@@ -40,7 +40,7 @@ class FencedExamplesTest {
     private static final Path EXAMPLES = Path.of("examples").toAbsolutePath();
     private static final Path NODE_MODULES = Path.of("target/node/node_modules").toAbsolutePath();
 
-    private enum Example {
+    enum Example {
         SERVICE("sold a lamp \\(term \\d+\\), \\d+ left", "sale failed: "),
         SCHEDULER("job completed \\(term \\d+\\)", "job failed: (ERROR: )?");
 

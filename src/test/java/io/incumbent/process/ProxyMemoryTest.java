@@ -71,7 +71,7 @@ class ProxyMemoryTest {
             rounds.add(mixed(entry));
             StalledExchange.ALL.forEach(exchange -> rounds.add(alone(exchange, entry)));
         }
-        return rounds;
+        return List.copyOf(rounds);
     }
 
     private static Round alone(StalledExchange exchange, Entry entry) {

@@ -106,22 +106,22 @@ final class RoutedSender implements AutoCloseable {
     }
 
     private boolean handleResponse(String key, HttpResponse<String> response) throws IOException {
-        switch (response.statusCode()) {
+        return switch (response.statusCode()) {
             case 200 -> {
                 var body = JSON.readTree(response.body());
                 stored.add(new StoredSignal(
                         key, validateAndExtractId(body), body.path("term").asLong()));
-                return true;
+                yield true;
             }
             case 502, 503, 504 -> {
                 retriedRequests.add("%s: %d %s".formatted(key, response.statusCode(), response.body()));
-                return false;
+                yield false;
             }
             default -> {
                 unexpectedResponses.add("%s: %d %s".formatted(key, response.statusCode(), response.body()));
-                return false;
+                yield false;
             }
-        }
+        };
     }
 
     private String validateAndExtractId(JsonNode body) {

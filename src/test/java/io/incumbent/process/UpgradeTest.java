@@ -54,7 +54,7 @@ class UpgradeTest {
             "ec34139b",
             "c889c71d");
 
-    private record Scenario(String release, boolean rolling, int roles) {}
+    record Scenario(String release, boolean rolling, int roles) {}
 
     static List<Scenario> rollingScenarios() {
         return slice(List.of(RELEASES.getLast()), /* rolling= */ true);

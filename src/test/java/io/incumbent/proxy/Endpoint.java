@@ -21,7 +21,7 @@ record Endpoint(Socket socket, InputStream input) implements AutoCloseable {
     static Endpoint of(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         var untilClosed = new FilterInputStream(socket.getInputStream()) {
-            /** A read that races with a disconnect could otherwise return the peer's reaction to it. */
+            // A read that races with a disconnect could otherwise return the peer's reaction to it.
             @Override
             public int read(byte[] buffer, int offset, int length) throws IOException {
                 int count = super.read(buffer, offset, length);

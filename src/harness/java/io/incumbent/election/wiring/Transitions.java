@@ -21,6 +21,7 @@ public final class Transitions implements TransitionListener {
     private final BlockingQueue<Transition> pending = new LinkedBlockingQueue<>();
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     public void onTransition(Role before, Event event, Step step, long now) {
         if (!(event instanceof Event.Tick) || step.role() != before) {
             pending.add(new Transition(before, event, step.role()));

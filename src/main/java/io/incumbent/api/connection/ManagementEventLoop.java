@@ -29,6 +29,7 @@ final class ManagementEventLoop implements HttpServerOptionsCustomizer {
      * loops. Quarkus calls this method just before it opens the ports.
      */
     @Override
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     public void customizeHttpServer(HttpServerOptions options) {
         var internal = (VertxInternal) vertx;
         var current = internal.getOrCreateContext().nettyEventLoop();

@@ -51,7 +51,7 @@ final class MemoryBudget {
             excess.add(chooseConnectionToClose());
             remove(excess.getLast());
         }
-        return excess;
+        return List.copyOf(excess);
     }
 
     /** Picks the longest-idle connection that uses over half as much as the largest. This spares new requests. */

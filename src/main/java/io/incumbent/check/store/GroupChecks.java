@@ -60,7 +60,7 @@ record GroupChecks(InstanceIdentity identity, Timing timing) {
         var running = "Running in group %s: %s.".formatted(identity.group(), join(members, Instance::id));
         var results = new ArrayList<>(List.of(Result.ok(INSTANCES, running)));
         results.addAll(compareSettings(members));
-        return results;
+        return List.copyOf(results);
     }
 
     private List<Result> compareSettings(List<Instance> members) {

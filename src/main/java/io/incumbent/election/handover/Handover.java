@@ -151,6 +151,7 @@ public final class Handover implements TransitionListener, NotificationListener,
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     public void onTransition(Role before, Event event, Step step, long now) {
         if (step.role() instanceof Role.Leader leader) {
             trustedUntil = leader.trustedUntil();

@@ -96,6 +96,7 @@ final class HandoverDriver {
         serial.execute(this::setTimer); // Runs after the commands that apply() has queued.
     }
 
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     private void applyRoleChanges() {
         for (var role = currentRole.get(); role != state.role(); role = currentRole.get()) {
             apply(new HandoverEvent.RoleChanged(role));

@@ -26,6 +26,7 @@ final class HandoverTransition {
         this.successors = new SuccessorTransitions(machine, draft, now);
     }
 
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     HandoverMachine.Step apply(HandoverEvent event) {
         switch (event) {
             case HandoverEvent.Tick _ -> {}

@@ -119,7 +119,7 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
             findings.add(finding(job, Problem.JOB_OVERDUE, "job overdue", overdueSentence(job))
                     .withRunbook("IncumbentJobOverdue"));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private Finding finding(JobStatus job, Problem problem, String label, String reason) {

@@ -157,7 +157,7 @@ public final class StatusEvaluator {
             findings.addAll(jobActivity.findings());
             pause.ifPresent(it -> findings.add(Finding.of(pauseSentence(it))));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private static Finding unsafeRideThrough(String warning) {

@@ -1,5 +1,6 @@
 package io.incumbent.platform.probe;
 
+import java.util.Objects;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
@@ -146,7 +147,7 @@ final class ProbeClient {
 
     private <T> Future<T> onAnyAddress(ServerAddress server, Function<SocketAddress, Future<T>> attempt) {
         return vertx.executeBlocking(() -> List.of(resolver.resolve(server.host())), /* ordered= */ false)
-                .compose(addresses -> tryInTurn(addresses, server.port(), attempt));
+                .compose(addresses -> tryInTurn(Objects.requireNonNull(addresses), server.port(), attempt));
     }
 
     /** For example, {@code localhost} has an IPv4 and an IPv6 address, and a server may listen on only one of them. */

@@ -1,5 +1,6 @@
 package io.incumbent.run.supervisor;
 
+import java.util.Objects;
 import io.incumbent.platform.os.KillPipe;
 import io.incumbent.platform.os.OpenFileLimit;
 import io.incumbent.platform.os.Processes;
@@ -44,7 +45,7 @@ final class DeadManSwitch {
     void arm(List<Integer> groups) {
         for (int group : List.copyOf(pipesByGroup.keySet())) {
             if (!groups.contains(group) && !Processes.canSignalGroup(group)) {
-                pipesByGroup.remove(group).close();
+                Objects.requireNonNull(pipesByGroup.remove(group)).close();
             }
         }
         for (int group : groups) {

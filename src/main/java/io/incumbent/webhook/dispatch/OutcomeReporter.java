@@ -125,7 +125,7 @@ final class OutcomeReporter {
                     .forEach(this::settle);
             return List.of();
         }
-        return retries;
+        return List.copyOf(retries);
     }
 
     /**

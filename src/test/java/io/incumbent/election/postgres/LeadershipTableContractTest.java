@@ -40,7 +40,7 @@ class LeadershipTableContractTest implements LeadershipStoreContract, PromotionC
                 return database.instance(bid.instance()).renew(bid.number(), term, Optional.empty(), continuity);
             }
 
-            /** Moves the row to an earlier timeline instead. {@link PromotedReplicaTest} promotes a real server. */
+            // Moves the row to an earlier timeline instead. PromotedReplicaTest promotes a real server.
             @Override
             public void promote() {
                 database.execute(
@@ -105,10 +105,8 @@ class LeadershipTableContractTest implements LeadershipStoreContract, PromotionC
                 return LeadershipStoreFixture.TTL;
             }
 
-            /**
-             * Simulates elapsed time by moving the stored timestamps back. {@code elected_at} is not changed, because
-             * tests compare it as part of the leader record.
-             */
+            // Simulates elapsed time by moving the stored timestamps back. elected_at is not changed, because
+            // tests compare it as part of the leader record.
             @Override
             public void advanceTime(Duration duration) {
                 var interval = "interval '%d ms'".formatted(duration.toMillis());

@@ -113,7 +113,7 @@ class RedisLeaseTest implements LeaseContract, ConsentContract {
                 return TTL;
             }
 
-            /** Shortens the key's TTL to one millisecond and waits for Redis to expire it. */
+            // Shortens the key's TTL to one millisecond and waits for Redis to expire it.
             @Override
             public void expire() {
                 server.withClient(jedis -> jedis.pexpire(KEYS.lease(), 1));

@@ -82,6 +82,7 @@ final class FencedWorker {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     void drain(Duration timeout, Runnable drainCallback) {
         onDrained = drainCallback;
         instance.schedule(inFlight == 0 ? Duration.ZERO : timeout, () -> {

@@ -156,6 +156,7 @@ final class InvariantChecker {
                 now > 0 && after.trustedUntil().nanos() < 0);
     }
 
+    @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
     private void recordCoverage(Role before, Event event, Step step) {
         boolean wasLeader = before instanceof Role.Leader;
         switch (event) {

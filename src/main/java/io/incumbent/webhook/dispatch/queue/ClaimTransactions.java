@@ -219,7 +219,7 @@ class ClaimTransactions {
             var settled = new HashSet<ClaimHandle>();
             OutcomeStatement.complete(identity.group(), outcomes, settled::add, onDue)
                     .run(connection);
-            return settled;
+            return Set.copyOf(settled);
         });
     }
 

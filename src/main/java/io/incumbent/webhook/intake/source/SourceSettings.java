@@ -97,7 +97,7 @@ final class SourceSettings {
     }
 
     List<String> providerList(String name) {
-        return Stream.ofNullable(defaults.get(name))
+        return Optional.ofNullable(defaults.get(name)).stream()
                 .flatMap(text -> Stream.of(text.split(",", -1)))
                 .map(String::strip)
                 .filter(item -> !item.isEmpty())

@@ -46,7 +46,7 @@ class SendersTest {
     private static final Path SAMPLE_DIRECTORY = Path.of("src/test/resources/senders");
     private static final Map<String, Provider> PROVIDERS = ProviderTable.load();
 
-    private record Sample(String name, JsonObject file) {
+    record Sample(String name, JsonObject file) {
 
         String scheme() {
             return file.getString("scheme");

@@ -97,7 +97,7 @@ abstract sealed class SessionThread permits Connector, AlwaysActive {
         var expired = new Term(Grant.simulated(0), Moment.now(), Duration.ZERO, Moment.CLOCK);
         new Work(expired, callbacks, onWorkChange).includesCurrentThread();
         expired.awaitStop();
-        var unused = expired.toString();
+        var _ = expired.toString();
         JvmShutdown.isSelfInitiated();
     }
 
