@@ -45,7 +45,7 @@
     <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <spotless.version>3.12.0</spotless.version>
-    <palantir-java-format.version>2.83.0</palantir-java-format.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>

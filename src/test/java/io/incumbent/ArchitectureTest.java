@@ -100,8 +100,9 @@ class ArchitectureTest {
                 .collect(groupingBy(
                         SourceFile::packageName, flatMapping(file -> file.usedPackages().stream(), toSet())));
 
-        assertThat(graph.keySet()).isNotEmpty().noneMatch(name -> reachableFrom(name, graph)
-                .contains(name));
+        assertThat(graph.keySet())
+                .isNotEmpty()
+                .noneMatch(name -> reachableFrom(name, graph).contains(name));
     }
 
     /** The simulation relies on this rule to run the protocol in virtual time. */
@@ -115,8 +116,9 @@ class ArchitectureTest {
                 .filter(type -> !type.startsWith("io.incumbent."));
 
         assertThat(libraries).isNotEmpty().allMatch(ALLOWED_PURE_IMPORT.asMatchPredicate());
-        assertThat(pureFiles).allSatisfy(file -> assertThat(file.usedPackages())
-                .allMatch(used -> PURE_PACKAGES.contains(used) || used.equals("election")));
+        assertThat(pureFiles)
+                .allSatisfy(file -> assertThat(file.usedPackages())
+                        .allMatch(used -> PURE_PACKAGES.contains(used) || used.equals("election")));
     }
 
     /** A single observer keeps the order of startup and shutdown in one place. */
@@ -256,9 +258,10 @@ class ArchitectureTest {
 
     /** Returns an "A uses B" message for each package dependency that matches the condition. */
     private static Stream<String> findDependencies(BiPredicate<String, String> condition) {
-        return MAIN_SOURCES.stream().flatMap(file -> file.usedPackages().stream()
-                .filter(used -> condition.test(file.packageName(), used))
-                .map(used -> file + " uses " + used));
+        return MAIN_SOURCES.stream()
+                .flatMap(file -> file.usedPackages().stream()
+                        .filter(used -> condition.test(file.packageName(), used))
+                        .map(used -> file + " uses " + used));
     }
 
     private static String topLevel(String packageName) {

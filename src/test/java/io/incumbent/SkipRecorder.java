@@ -32,12 +32,11 @@ public final class SkipRecorder implements TestExecutionListener {
         if (file == null) {
             return;
         }
-        var name =
-                switch (test.getSource().orElse(null)) {
-                    case MethodSource method -> method.getJavaClass().getSimpleName() + "." + method.getMethodName();
-                    case ClassSource type -> type.getJavaClass().getSimpleName();
-                    case null, default -> test.getUniqueId();
-                };
+        var name = switch (test.getSource().orElse(null)) {
+            case MethodSource method -> method.getJavaClass().getSimpleName() + "." + method.getMethodName();
+            case ClassSource type -> type.getJavaClass().getSimpleName();
+            case null, default -> test.getUniqueId();
+        };
         try {
             Files.writeString(Path.of(file), name + " " + reason.replace('\n', ' ') + "\n", CREATE, APPEND);
         } catch (IOException e) {

@@ -65,9 +65,11 @@ class SqlStatementsTest {
     @Test
     void everyStatementIsPrivateConstant() {
         assertThat(CONSTANTS).isNotEmpty().allMatch(constant -> Modifier.isPrivate(constant.field.getModifiers()));
-        assertThat(declaringFiles()).allSatisfy(file -> assertThat(CONSTANTS)
-                .filteredOn(constant -> constant.file.equals(file))
-                .hasSameSizeAs(DECLARATION.matcher(file.code()).results().toList()));
+        assertThat(declaringFiles())
+                .allSatisfy(file -> assertThat(CONSTANTS)
+                        .filteredOn(constant -> constant.file.equals(file))
+                        .hasSameSizeAs(
+                                DECLARATION.matcher(file.code()).results().toList()));
     }
 
     @Test
@@ -81,8 +83,9 @@ class SqlStatementsTest {
             var uses = new ParameterBindings(constant.file.text(), binders).of(constant.field.getName());
             var parameters = Set.copyOf(constant.statement.parameters());
 
-            assertThat(uses).isNotEmpty().allSatisfy(bound -> assertThat(bound)
-                    .containsExactlyInAnyOrderElementsOf(parameters));
+            assertThat(uses)
+                    .isNotEmpty()
+                    .allSatisfy(bound -> assertThat(bound).containsExactlyInAnyOrderElementsOf(parameters));
         });
     }
 

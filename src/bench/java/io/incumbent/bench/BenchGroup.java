@@ -75,8 +75,11 @@ final class BenchGroup implements AutoCloseable {
     /** Starts instances until {@code count} are running, waits for a leader, and returns it. */
     InstanceProcess scaleTo(int count) throws IOException {
         start(count - running.size());
-        await("all instances to respond", () -> running.stream()
-                .allMatch(instance -> query(instance.httpPort(), "/leader").isPresent()));
+        await(
+                "all instances to respond",
+                () -> running.stream()
+                        .allMatch(instance ->
+                                query(instance.httpPort(), "/leader").isPresent()));
         return awaitLeader();
     }
 

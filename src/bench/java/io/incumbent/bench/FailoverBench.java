@@ -215,8 +215,9 @@ public final class FailoverBench {
     private static long leaseExpiry(String database) {
         try (var connection = PostgresServer.connect(database)) {
             var expiry = Sql.queryOne(
-                    connection, "SELECT expires_at FROM leadership_lease", row -> Sql.optionalInstant(row, "expires_at")
-                            .orElseThrow());
+                    connection,
+                    "SELECT expires_at FROM leadership_lease",
+                    row -> Sql.optionalInstant(row, "expires_at").orElseThrow());
             return System.nanoTime() + Duration.between(Instant.now(), expiry).toNanos();
         } catch (SQLException e) {
             throw new IllegalStateException(e);

@@ -144,8 +144,8 @@ public final class PoisonBench {
     private static Result summarize(HttpReceiver target, Map<String, Long> storedAt, long failed) {
         var arrived = arrivalTimes(target);
         double[] millis = storedAt.entrySet().stream()
-                .mapToDouble(
-                        entry -> Math.max(0, (requireNonNull(arrived.get(entry.getKey())) - entry.getValue()) / 1e6))
+                .mapToDouble(entry ->
+                        Math.max(0, (requireNonNull(arrived.get(entry.getKey())) - entry.getValue()) / 1e6))
                 .sorted()
                 .toArray();
         return new Result(

@@ -129,12 +129,11 @@ final class DemoLoop {
     }
 
     private void onExit(int number, long pid, int exitCode) {
-        var cause =
-                switch (exitCode) {
-                    case SIGNAL_EXIT_BASE + SIGKILL -> "was killed (SIGKILL)";
-                    case SIGNAL_EXIT_BASE + SIGTERM -> "was stopped (SIGTERM)";
-                    default -> "exited with code %d".formatted(exitCode);
-                };
+        var cause = switch (exitCode) {
+            case SIGNAL_EXIT_BASE + SIGKILL -> "was killed (SIGKILL)";
+            case SIGNAL_EXIT_BASE + SIGTERM -> "was stopped (SIGTERM)";
+            default -> "exited with code %d".formatted(exitCode);
+        };
         var leaderSuffix = tracker.onUnresponsive(number)
                 .map(_ -> " while it was the leader")
                 .orElse("");

@@ -33,8 +33,9 @@ public record FaultRun(Disruption fault, CallLog calls, List<List<String>> endpo
         var leader = release.awaitLeader();
 
         try (var watch = EndpointWatch.of(namespace, release.service())) {
-            await("the watch has started").atMost(TIMEOUT).until(() -> !watch.states()
-                    .isEmpty());
+            await("the watch has started")
+                    .atMost(TIMEOUT)
+                    .until(() -> !watch.states().isEmpty());
             var initialLog = caller.log();
             fault.inject(namespace, release, leader);
             try {

@@ -89,9 +89,11 @@ public enum LeaderFault implements Disruption {
             try {
                 pods.forEach(namespace.cluster()::blockApi);
                 sendOsSignal(namespace, leader, "KILL");
-                await("a new leader").atMost(TIMEOUT).until(() -> release.leaderId()
-                        .filter(current -> !previousLeader.equals(Optional.of(current)))
-                        .isPresent());
+                await("a new leader")
+                        .atMost(TIMEOUT)
+                        .until(() -> release.leaderId()
+                                .filter(current -> !previousLeader.equals(Optional.of(current)))
+                                .isPresent());
             } finally {
                 pods.forEach(namespace.cluster()::unblockApi);
             }

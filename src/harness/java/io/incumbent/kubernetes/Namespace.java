@@ -57,9 +57,11 @@ public final class Namespace implements AutoCloseable {
                 .expectSuccess();
         // Kubernetes creates these objects asynchronously. Wait for them, so that tests that compare the namespace's
         // contents do not mistake them for leftovers.
-        await("the namespace's default objects").atMost(Duration.ofMinutes(1)).until(() -> namespace
-                .tryRun("kubectl", "get", "serviceaccount/default", "configmap/kube-root-ca.crt")
-                .succeeded());
+        await("the namespace's default objects")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> namespace
+                        .tryRun("kubectl", "get", "serviceaccount/default", "configmap/kube-root-ca.crt")
+                        .succeeded());
         return namespace;
     }
 

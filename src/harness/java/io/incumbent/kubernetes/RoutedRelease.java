@@ -62,14 +62,13 @@ public record RoutedRelease(TestStores stores, Namespace namespace, Release rele
         var release = new Release(namespace, "incumbent", values).install("--set", "incumbent.routing=" + routing);
         release.awaitPods(3);
         release.awaitLeader();
-        var service =
-                switch (entry) {
-                    case SERVICE -> release.service();
-                    case HAPROXY, HAPROXY_TO_ALL, HAPROXY_BUFFERED -> {
-                        HaproxyPod.start(namespace, release, images, stableNode, entry);
-                        yield HaproxyPod.NAME;
-                    }
-                };
+        var service = switch (entry) {
+            case SERVICE -> release.service();
+            case HAPROXY, HAPROXY_TO_ALL, HAPROXY_BUFFERED -> {
+                HaproxyPod.start(namespace, release, images, stableNode, entry);
+                yield HaproxyPod.NAME;
+            }
+        };
         var responseTimeout =
                 Duration.ofSeconds(entry == EntryPoint.HAPROXY_TO_ALL ? 10 : 3); // GitHub waits 10 seconds.
         return new RoutedRelease(

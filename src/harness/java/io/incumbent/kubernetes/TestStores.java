@@ -117,8 +117,9 @@ public final class TestStores implements AutoCloseable {
      */
     synchronized void createSecretsIn(Namespace releaseNamespace) {
         database = "t" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-        Cluster.await("a new database").atMost(TIMEOUT).until(() -> psql("postgres", "CREATE DATABASE " + database)
-                .succeeded());
+        Cluster.await("a new database")
+                .atMost(TIMEOUT)
+                .until(() -> psql("postgres", "CREATE DATABASE " + database).succeeded());
         var pem = certificate.certificate();
         releaseNamespace.apply(String.join(
                 "\n---\n",

@@ -217,10 +217,11 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     void awaitLeadership(InstanceProcess instance) {
-        Awaitility.await("the instance is the leader").atMost(START_TIMEOUT).untilAsserted(() -> assertThat(
-                        isLeader(instance))
-                .as(() -> describe(instance) + "\n" + logs())
-                .isTrue());
+        Awaitility.await("the instance is the leader")
+                .atMost(START_TIMEOUT)
+                .untilAsserted(() -> assertThat(isLeader(instance))
+                        .as(() -> describe(instance) + "\n" + logs())
+                        .isTrue());
     }
 
     /** The log of an instance that has died or is waiting shows nothing, so a failed wait also needs its state. */

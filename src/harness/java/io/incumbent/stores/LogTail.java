@@ -19,8 +19,9 @@ public final class LogTail {
 
     /** Waits until the last lines of the log contain a match for the regular expression. */
     public static void awaitMatch(Path log, int lines, String regex) {
-        Awaitility.await(regex).atMost(TIMEOUT).untilAsserted(() -> assertThat(of(log, lines))
-                .containsPattern(regex));
+        Awaitility.await(regex)
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(of(log, lines)).containsPattern(regex));
     }
 
     public static String of(Path log, int lines) {

@@ -81,11 +81,10 @@ final class PostgresBinaries {
             return Files.newInputStream(Path.of(ARCHIVE_OVERRIDE));
         }
         var system = System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("mac") ? "darwin" : "linux";
-        var architecture =
-                switch (System.getProperty("os.arch")) {
-                    case "aarch64", "arm64" -> "arm_64";
-                    default -> "x86_64";
-                };
+        var architecture = switch (System.getProperty("os.arch")) {
+            case "aarch64", "arm64" -> "arm_64";
+            default -> "x86_64";
+        };
         var variant = Files.exists(Path.of("/etc/alpine-release")) ? "-alpine_linux" : "";
         var names = List.of("postgres-" + system + "-" + architecture + variant, "postgres-darwin-x86_64");
         for (var name : system.equals("darwin") ? names : names.subList(0, 1)) {

@@ -131,8 +131,9 @@ public final class ZoneRedis implements AutoCloseable {
 
     /** Waits until the server in a partitioned zone has given up its replication links. */
     public void awaitReplicationTimeout(Zone zone) {
-        eventually("replication has timed out in " + zone).untilAsserted(() -> assertThat(replication(zone))
-                .doesNotContain("state=online", "master_link_status:up"));
+        eventually("replication has timed out in " + zone)
+                .untilAsserted(
+                        () -> assertThat(replication(zone)).doesNotContain("state=online", "master_link_status:up"));
     }
 
     public void kill(Zone zone) throws IOException {

@@ -146,9 +146,11 @@ final class ProxyConfiguration {
             throw new IllegalStateException("no nginx configuration in " + DOCUMENTATION_PAGE);
         }
         var text = matcher.group(1).replace("listen 8080", "listen 127.0.0.1:" + port);
-        var configuration = NGINX_SERVER_PAIR.matcher(text).replaceAll(pair -> instances.stream()
-                .map(instance -> "server 127.0.0.1:%d %s".formatted(instance, pair.group(1)))
-                .collect(joining("\n")));
+        var configuration = NGINX_SERVER_PAIR
+                .matcher(text)
+                .replaceAll(pair -> instances.stream()
+                        .map(instance -> "server 127.0.0.1:%d %s".formatted(instance, pair.group(1)))
+                        .collect(joining("\n")));
         return NGINX_TEMPLATE.formatted("access_log off;\n" + configuration);
     }
 

@@ -52,22 +52,20 @@ public final class ReverseProxy implements AutoCloseable {
      */
     public static ReverseProxy forTarget(Kind kind, int targetPort) throws IOException {
         int port = Ports.free();
-        var configuration =
-                switch (kind) {
-                    case HAPROXY -> ProxyConfiguration.haproxyForTarget(port, targetPort);
-                    case NGINX -> ProxyConfiguration.nginxForTarget(port, targetPort);
-                };
+        var configuration = switch (kind) {
+            case HAPROXY -> ProxyConfiguration.haproxyForTarget(port, targetPort);
+            case NGINX -> ProxyConfiguration.nginxForTarget(port, targetPort);
+        };
         return new ReverseProxy(kind, configuration, port);
     }
 
     /** Starts a proxy in front of Incumbent instances, configured as in docs/webhooks/load-balancers.md. */
     public static ReverseProxy forInstances(Kind kind, List<Integer> instances) throws IOException {
         int port = Ports.free();
-        var configuration =
-                switch (kind) {
-                    case HAPROXY -> ProxyConfiguration.haproxyForInstances(port, Ports.free(), instances);
-                    case NGINX -> ProxyConfiguration.nginxForInstances(port, instances);
-                };
+        var configuration = switch (kind) {
+            case HAPROXY -> ProxyConfiguration.haproxyForInstances(port, Ports.free(), instances);
+            case NGINX -> ProxyConfiguration.nginxForInstances(port, instances);
+        };
         return new ReverseProxy(kind, configuration, port);
     }
 

@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -115,8 +114,9 @@ final class ProxiedRequest {
             headers.set("Connection", "Upgrade").set("Upgrade", "websocket");
         }
         // Percent-encode bytes outside ASCII, because Netty reads them as ISO 8859-1 but would write them as UTF-8.
-        var uri = NON_ASCII.matcher(head.uri()).replaceAll(match -> "%%%02X"
-                .formatted(match.group().charAt(0) & 0xff));
+        var uri = NON_ASCII
+                .matcher(head.uri())
+                .replaceAll(match -> "%%%02X".formatted(match.group().charAt(0) & 0xff));
         memoryBytes += uri.length() - head.uri().length();
         head.setProtocolVersion(HttpVersion.HTTP_1_1).setUri(uri);
     }

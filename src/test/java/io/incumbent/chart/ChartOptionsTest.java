@@ -222,9 +222,11 @@ class ChartOptionsTest {
     /** Jobs and test pods would never complete if the service mesh injected its proxy as a regular container. */
     @Test
     void shortLivedPodsCanOptOutOfServiceMesh() throws Exception {
-        assertThat(HelmChart.render(SIDECAR_VALUES).pods()).allSatisfy(pod -> assertThat(pod.labels())
-                .as(pod.owner())
-                .containsEntry("sidecar.istio.io/inject", pod.component().equals("instance") ? "true" : "false"));
+        assertThat(HelmChart.render(SIDECAR_VALUES).pods())
+                .allSatisfy(pod -> assertThat(pod.labels())
+                        .as(pod.owner())
+                        .containsEntry(
+                                "sidecar.istio.io/inject", pod.component().equals("instance") ? "true" : "false"));
     }
 
     /**

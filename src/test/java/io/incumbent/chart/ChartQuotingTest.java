@@ -53,8 +53,10 @@ class ChartQuotingTest {
                         .flatMap(object -> unquotedNames(object.path("kind").asText(), object)))
                 .isEmpty();
         assertThat(Manifests.environment(manifests.all("Deployment").getFirst().at("/spec/template/spec/containers/0")))
-                .hasEntrySatisfying("INCUMBENT_KUBERNETES_POD_SELECTOR", selector -> assertThat(selector)
-                        .startsWith("app.kubernetes.io/name=2024,app.kubernetes.io/instance=2024,"));
+                .hasEntrySatisfying(
+                        "INCUMBENT_KUBERNETES_POD_SELECTOR",
+                        selector -> assertThat(selector)
+                                .startsWith("app.kubernetes.io/name=2024,app.kubernetes.io/instance=2024,"));
     }
 
     private static Stream<String> unquotedNames(String path, JsonNode node) {

@@ -40,8 +40,10 @@ class ChartWarningsTest {
 
     @Test
     void warnsAboutPerPodVolumeThatProgramWrites() throws Exception {
-        chart.edit(DEPLOYMENT, text -> text.replace("kind: Deployment", "kind: StatefulSet")
-                .replace("\nspec:", "\nspec:\n  volumeClaimTemplates: [metadata: {name: data}]"));
+        chart.edit(
+                DEPLOYMENT,
+                text -> text.replace("kind: Deployment", "kind: StatefulSet")
+                        .replace("\nspec:", "\nspec:\n  volumeClaimTemplates: [metadata: {name: data}]"));
         chart.addValues("volumeMounts: [{name: data, mountPath: /data}]");
 
         assertThat(chart.notes()).contains("WARNING: Each pod has its own volume 'data'", "/data");
@@ -71,10 +73,14 @@ class ChartWarningsTest {
 
     @Test
     void acceptsHeadlessServiceOfStatefulSetAndSocketOfNode() throws Exception {
-        chart.edit(DEPLOYMENT, text -> text.replace("kind: Deployment", "kind: StatefulSet")
-                .replace("\nspec:", "\nspec:\n  serviceName: demo-orders"));
-        chart.edit(SERVICE, text -> text.replace("incumbent.io/service: leader", "")
-                .replace("\nspec:", "\nspec:\n  clusterIP: None"));
+        chart.edit(
+                DEPLOYMENT,
+                text -> text.replace("kind: Deployment", "kind: StatefulSet")
+                        .replace("\nspec:", "\nspec:\n  serviceName: demo-orders"));
+        chart.edit(
+                SERVICE,
+                text -> text.replace("incumbent.io/service: leader", "")
+                        .replace("\nspec:", "\nspec:\n  clusterIP: None"));
         chart.addValues("""
                 volumes: [{name: engine, hostPath: {path: /run/docker.sock, type: Socket}}]
                 volumeMounts: [{name: engine, mountPath: /run/docker.sock}]

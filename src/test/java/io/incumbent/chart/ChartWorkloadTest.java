@@ -86,13 +86,15 @@ class ChartWorkloadTest {
 
     @Test
     void preservesApplicationSettings() throws Exception {
-        chart.edit(DEPLOYMENT, text -> text.replace("      containers:\n", """
+        chart.edit(
+                DEPLOYMENT,
+                text -> text.replace("      containers:\n", """
                 terminationGracePeriodSeconds: 5
                 automountServiceAccountToken: false
                 initContainers: [{name: setup, image: setup}]
                 containers:
                 """.indent(6))
-                .replace("\nspec:", "\nspec:\n  strategy: {type: Recreate}"));
+                        .replace("\nspec:", "\nspec:\n  strategy: {type: Recreate}"));
 
         var manifests = chart.render(
                 "podSecurityContext.runAsUser=1000650000,podSecurityContext.fsGroup=0,autoscaling.enabled=true",
@@ -170,9 +172,10 @@ class ChartWorkloadTest {
 
         var ports = names(pod(manifests).at("/containers/0/ports"));
         assertThat(ports).containsExactly("incumbent-http", "incumbent-mgmt", "app-tcp-3000");
-        assertThat(manifests.all("Service")).hasSize(4).allSatisfy(service -> assertThat(
-                        service.findValuesAsText("targetPort"))
-                .isSubsetOf(ports));
+        assertThat(manifests.all("Service"))
+                .hasSize(4)
+                .allSatisfy(service ->
+                        assertThat(service.findValuesAsText("targetPort")).isSubsetOf(ports));
         assertThat(manifests.findOne("PodMonitor", "").findValuesAsText("port")).containsExactly("incumbent-mgmt");
         assertThat(manifests.findOne("NetworkPolicy", "").findValuesAsText("port"))
                 .containsAll(ports);

@@ -124,8 +124,9 @@ record Manifests(List<JsonNode> objects) {
     }
 
     static Map<String, String> toStringMap(JsonNode map) {
-        return map.properties().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
-                .asText()));
+        return map.properties().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().asText()));
     }
 
     /** Returns the environment of a container. A reference to a Secret has the form {@code secret/key}. */

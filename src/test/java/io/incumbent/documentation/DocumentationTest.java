@@ -86,9 +86,11 @@ class DocumentationTest {
                 .filter(code -> SOURCE_FILE_PATH.matcher(code).matches())
                 .toList();
 
-        assertThat(sourceFiles).isNotEmpty().allMatch(name -> Path.of("src/main/java/io/incumbent", name + ".java")
-                .toFile()
-                .exists());
+        assertThat(sourceFiles)
+                .isNotEmpty()
+                .allMatch(name -> Path.of("src/main/java/io/incumbent", name + ".java")
+                        .toFile()
+                        .exists());
     }
 
     @Test
@@ -109,8 +111,9 @@ class DocumentationTest {
     }
 
     private static void assertNoViolations(Function<Document, Stream<String>> check) {
-        assertThat(Document.all().stream().flatMap(document -> check.apply(document)
-                        .map(violation -> document.path() + ": " + violation)))
+        assertThat(Document.all().stream()
+                        .flatMap(
+                                document -> check.apply(document).map(violation -> document.path() + ": " + violation)))
                 .isEmpty();
     }
 }

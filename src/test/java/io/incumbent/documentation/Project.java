@@ -39,8 +39,9 @@ final class Project {
     }
 
     boolean hasTarget(String name) {
-        return TARGET.matcher(buildScripts).results().anyMatch(target -> target.group(1)
-                .equals(name));
+        return TARGET.matcher(buildScripts)
+                .results()
+                .anyMatch(target -> target.group(1).equals(name));
     }
 
     /** Returns whether the Makefile or one of its scripts uses a variable with this name. */

@@ -63,8 +63,9 @@ class ComposeExampleTest {
                 awaitLeadership(first);
                 try (var second = ExampleStack.start("incumbent-example-2", postgres, redis)) {
                     awaitDelivery(first, "one");
-                    await("the standby responds").atMost(TIMEOUT).until(() -> client.leadership(second.port())
-                            .isPresent());
+                    await("the standby responds")
+                            .atMost(TIMEOUT)
+                            .until(() -> client.leadership(second.port()).isPresent());
 
                     Podman.run("stop", first.application()).expectSuccess();
 
@@ -76,9 +77,11 @@ class ComposeExampleTest {
     }
 
     private void awaitLeadership(ExampleStack stack) {
-        await("the instance is the leader").atMost(TIMEOUT).until(() -> client.leadership(stack.port())
-                .filter(LeadershipView::isLeader)
-                .isPresent());
+        await("the instance is the leader")
+                .atMost(TIMEOUT)
+                .until(() -> client.leadership(stack.port())
+                        .filter(LeadershipView::isLeader)
+                        .isPresent());
     }
 
     private static void awaitDelivery(ExampleStack stack, String webhook) throws Exception {
@@ -88,7 +91,9 @@ class ComposeExampleTest {
                 .post("/signals")
                 .then()
                 .statusCode(200);
-        await("delivered").atMost(TIMEOUT).untilAsserted(() -> assertThat(Podman.log(stack.application()))
-                .contains("received {\"webhook\": \"%s\"} (term".formatted(webhook)));
+        await("delivered")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(Podman.log(stack.application()))
+                        .contains("received {\"webhook\": \"%s\"} (term".formatted(webhook)));
     }
 }

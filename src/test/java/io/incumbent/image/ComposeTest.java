@@ -59,10 +59,12 @@ class ComposeTest {
                         IntStream.rangeClosed(1, 4).mapToObj(number -> "instance-" + number))
                 .toList();
         // Nothing runs the health checks periodically in this environment, so the test triggers them.
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(services)
-                .allMatch(service -> Podman.run("healthcheck", "run", COMPOSE.container(service))
-                                .exitCode()
-                        == 0));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(services)
+                        .allMatch(service -> Podman.run("healthcheck", "run", COMPOSE.container(service))
+                                        .exitCode()
+                                == 0));
 
         // Send the example webhook from the comment at the top of the file.
         given(at(PORT))

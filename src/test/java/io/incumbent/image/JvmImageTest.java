@@ -103,8 +103,9 @@ class JvmImageTest {
         Podman.stop(healthyContainer);
 
         var containerWithoutDatabase = start("jdbc:postgresql://127.0.0.1:" + Ports.free() + "/none");
-        Awaitility.await().atMost(TIMEOUT).until(() -> Podman.log(containerWithoutDatabase)
-                .contains("Listening on"));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(() -> Podman.log(containerWithoutDatabase).contains("Listening on"));
         assertThat(Podman.run("healthcheck", "run", containerWithoutDatabase).exitCode())
                 .isEqualTo(1);
     }

@@ -80,8 +80,9 @@ class NativeImagesTest {
     void runsUnprivilegedAndHandlesSigterm(String image) {
         var container = PODMAN.startRestricted(
                 "-e", "LD_PRELOAD=" + DYNAMICALLY_LOADED_LIBRARIES, image, "-c", INSPECTION_SCRIPT);
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Podman.log(container)
-                .contains("ready"));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Podman.log(container).contains("ready"));
 
         assertThat(Podman.log(container))
                 .contains("uid=1001", "localhost found", "temporary folder")

@@ -137,7 +137,9 @@ class ChartLifecycleTest {
         namespace.kubectl("rollout", "status", "statefulset/incumbent-postgresql", "--timeout=2m");
         release.uninstall();
 
-        await("nothing is left").atMost(TIMEOUT).untilAsserted(() -> assertThat(namespace.objectsNamed(release.name()))
-                .isEmpty());
+        await("nothing is left")
+                .atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(namespace.objectsNamed(release.name())).isEmpty());
     }
 }

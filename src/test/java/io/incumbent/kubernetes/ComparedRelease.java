@@ -133,8 +133,10 @@ final class ComparedRelease implements AutoCloseable {
     }
 
     void awaitReadyPodOn(String node) {
-        await("a Ready pod on " + node).atMost(TIMEOUT).until(() -> namespace.pods(SELECTOR).stream()
-                .anyMatch(pod -> pod.ready() && pod.node().equals(node)));
+        await("a Ready pod on " + node)
+                .atMost(TIMEOUT)
+                .until(() -> namespace.pods(SELECTOR).stream()
+                        .anyMatch(pod -> pod.ready() && pod.node().equals(node)));
     }
 
     /** Waits until a later start of the program serves the requests. */
@@ -147,9 +149,11 @@ final class ComparedRelease implements AutoCloseable {
         if (wrapped) {
             orders.awaitSettled();
         } else {
-            await("one Ready pod").atMost(TIMEOUT).untilAsserted(() -> assertThat(namespace.pods(SELECTOR))
-                    .singleElement()
-                    .matches(pod -> pod.ready() && !pod.terminating()));
+            await("one Ready pod")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(namespace.pods(SELECTOR))
+                            .singleElement()
+                            .matches(pod -> pod.ready() && !pod.terminating()));
         }
     }
 

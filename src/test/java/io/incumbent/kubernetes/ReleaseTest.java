@@ -129,10 +129,12 @@ class ReleaseTest {
     @Test
     @Order(3)
     void cleansUpMigrationJobsAndPreviousRoutingObjects() {
-        await("only the release is left").atMost(TIMEOUT).untilAsserted(() -> assertThat(routedRelease
-                        .namespace()
-                        .objectsNamed(routedRelease.release().name()))
-                .isNotEmpty()
-                .noneMatch(object -> object.contains("-migrate") || object.contains("-leader-")));
+        await("only the release is left")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(routedRelease
+                                .namespace()
+                                .objectsNamed(routedRelease.release().name()))
+                        .isNotEmpty()
+                        .noneMatch(object -> object.contains("-migrate") || object.contains("-leader-")));
     }
 }

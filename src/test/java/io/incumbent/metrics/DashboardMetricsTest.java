@@ -51,8 +51,9 @@ class DashboardMetricsTest {
 
         await().untilAsserted(() -> {
             var lines = metrics(at(management)).lines().toList();
-            assertThat(queries).hasSizeGreaterThan(50).allSatisfy(query -> assertThat(findMissing(query, lines))
-                    .isEmpty());
+            assertThat(queries)
+                    .hasSizeGreaterThan(50)
+                    .allSatisfy(query -> assertThat(findMissing(query, lines)).isEmpty());
         });
     }
 

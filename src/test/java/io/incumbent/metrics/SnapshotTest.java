@@ -48,8 +48,10 @@ class SnapshotTest {
     void reportsLeaderFromBothStoresAndQueueCounts() {
         // The latest comparison may date from the election, when only one store named this instance.
         var json = await().atMost(TIMEOUT)
-                .until(SnapshotTest::snapshot, it -> Stream.of("currentLeaderRedis", "currentLeaderDb", "queue")
-                        .allMatch(field -> it.getValue(field) != null));
+                .until(
+                        SnapshotTest::snapshot,
+                        it -> Stream.of("currentLeaderRedis", "currentLeaderDb", "queue")
+                                .allMatch(field -> it.getValue(field) != null));
 
         assertThat(json.getString("currentLeaderRedis"))
                 .isEqualTo(json.getString("currentLeaderDb"))

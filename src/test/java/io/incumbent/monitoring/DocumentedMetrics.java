@@ -25,8 +25,10 @@ final class DocumentedMetrics {
 
     DocumentedMetrics() {
         var text = Document.read(Path.of("docs/reference/metrics.md")).text();
-        ROW.matcher(text).results().forEach(row -> series(row.group(1), row.group(2))
-                .forEach(series -> labels.put(series, labels(series, row.group(3)))));
+        ROW.matcher(text)
+                .results()
+                .forEach(row -> series(row.group(1), row.group(2))
+                        .forEach(series -> labels.put(series, labels(series, row.group(3)))));
         prefixes =
                 PREFIX_ROW.matcher(text).results().map(match -> match.group(1)).collect(Collectors.toSet());
     }

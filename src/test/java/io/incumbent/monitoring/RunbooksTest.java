@@ -66,8 +66,9 @@ class RunbooksTest {
 
         assertThat(unknownMetrics(rules)).isEmpty();
         assertThat(unknownMetrics(read(Path.of(RUNBOOKS)))).isEmpty();
-        assertThat(ruleTestContents()).hasSizeGreaterThan(3).allSatisfy(file -> assertThat(unknownMetrics(file))
-                .isEmpty());
+        assertThat(ruleTestContents())
+                .hasSizeGreaterThan(3)
+                .allSatisfy(file -> assertThat(unknownMetrics(file)).isEmpty());
     }
 
     private static Set<String> unknownMetrics(String text) {

@@ -79,9 +79,10 @@ class ArtifactSmokeTest {
             var log = processes.directory().resolve("instance.log");
             var instance = processes.start(artifact.command(settings), Map.of(), log);
             try (var client = new LeadershipClient(Duration.ofSeconds(2))) {
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(client.ready(managementPort))
-                        .as(() -> LogTail.of(log, 20))
-                        .contains(true));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(client.ready(managementPort))
+                                .as(() -> LogTail.of(log, 20))
+                                .contains(true));
             }
             assertThat(run(artifact.execCommand(settings, artifact.program(), "status")))
                     .contains("leader");

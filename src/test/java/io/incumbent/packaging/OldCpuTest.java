@@ -57,13 +57,14 @@ class OldCpuTest {
             assertThat(instance.isAlive()).as(instance.logTail(20)).isTrue();
 
             // Like a provider that retries, because emulation can be slow enough for a request to time out.
-            await().atMost(TIMEOUT).untilAsserted(() -> given().header("X-Hub-Signature-256", GitHubExample.SIGNATURE)
-                    .header("X-GitHub-Delivery", "old-cpu")
-                    .contentType("text/plain")
-                    .body(GitHubExample.PAYLOAD)
-                    .post("http://127.0.0.1:" + instance.httpPort() + "/signals/github")
-                    .then()
-                    .statusCode(200));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> given().header("X-Hub-Signature-256", GitHubExample.SIGNATURE)
+                            .header("X-GitHub-Delivery", "old-cpu")
+                            .contentType("text/plain")
+                            .body(GitHubExample.PAYLOAD)
+                            .post("http://127.0.0.1:" + instance.httpPort() + "/signals/github")
+                            .then()
+                            .statusCode(200));
 
             await("the delivery").atMost(TIMEOUT).until(() -> !target.requests().isEmpty());
             var delivery = target.requests().getFirst();

@@ -93,9 +93,11 @@ class AlertsTest {
     @BeforeEach
     void awaitLeaderWithTwoStandbys() {
         leader = cluster.awaitLeader();
-        Awaitility.await("the leader sees both standbys").atMost(TIMEOUT).until(() -> scrape(leader)
-                .lines()
-                .anyMatch(line -> line.matches("incumbent_instances_may_take_over\\{.*} 2\\.0")));
+        Awaitility.await("the leader sees both standbys")
+                .atMost(TIMEOUT)
+                .until(() -> scrape(leader)
+                        .lines()
+                        .anyMatch(line -> line.matches("incumbent_instances_may_take_over\\{.*} 2\\.0")));
     }
 
     @AfterAll
@@ -149,8 +151,9 @@ class AlertsTest {
     }
 
     private static void awaitResolved(PrometheusServer prometheus, String... alerts) {
-        Awaitility.await("alerts resolve").atMost(TIMEOUT).untilAsserted(() -> assertThat(prometheus.firingAlerts())
-                .doesNotContainKeys(alerts));
+        Awaitility.await("alerts resolve")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(prometheus.firingAlerts()).doesNotContainKeys(alerts));
     }
 
     /** Only Incumbent's own metrics are checked, because libraries choose their own metric names. */
@@ -219,8 +222,9 @@ class AlertsTest {
 
     private void awaitFiring(PrometheusServer prometheus, String... alerts) {
 
-        Awaitility.await("alerts fire").atMost(TIMEOUT).untilAsserted(() -> assertThat(prometheus.firingAlerts())
-                .containsKeys(alerts));
+        Awaitility.await("alerts fire")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(prometheus.firingAlerts()).containsKeys(alerts));
         assertThat(prometheus.firingAlerts().values()).noneMatch(description -> description.contains("<error"));
     }
 

@@ -24,9 +24,10 @@ class AsynchronousReplicaTest {
             cluster.awaitRows("SELECT state FROM pg_stat_replication", "streaming");
             var instance = cluster.start(Map.of("INCUMBENT_ELECTION_REDIS_OUTAGE", "ride-through"));
 
-            Awaitility.await().atMost(InstanceCluster.START_TIMEOUT).untilAsserted(() -> assertThat(
-                            cluster.log(instance))
-                    .containsPattern("WARN.*incumbent.election.redis-outage=step-down"));
+            Awaitility.await()
+                    .atMost(InstanceCluster.START_TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.log(instance))
+                            .containsPattern("WARN.*incumbent.election.redis-outage=step-down"));
         }
     }
 }

@@ -69,8 +69,9 @@ class BadReleaseTest {
             send(second, "shop", "poison");
             send(second, "mail", "message-1");
             await().atMost(TIMEOUT).until(() -> handled.contains("message-1"));
-            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cli.run(0, "status"))
-                    .contains("shop", "bad release"));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(cli.run(0, "status")).contains("shop", "bad release"));
             assertThat(handled).containsExactly("message-1");
 
             cli.run(0, "queue", "resume", "--source", "shop");
@@ -90,11 +91,13 @@ class BadReleaseTest {
     }
 
     private static void send(InstanceProcess instance, String source, String key) {
-        await("the webhook is accepted").atMost(TIMEOUT).untilAsserted(() -> given(at(instance.httpPort()))
-                .header("Idempotency-Key", key)
-                .body("{\"account\": 1}")
-                .post("/signals?source=" + source)
-                .then()
-                .statusCode(200));
+        await("the webhook is accepted")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> given(at(instance.httpPort()))
+                        .header("Idempotency-Key", key)
+                        .body("{\"account\": 1}")
+                        .post("/signals?source=" + source)
+                        .then()
+                        .statusCode(200));
     }
 }

@@ -35,9 +35,10 @@ class BlockedElectionTest {
             var call =
                     "pg_terminate_backend(" + blocker.unwrap(PGConnection.class).getBackendPID() + ")";
 
-            await().atMost(InstanceCluster.START_TIMEOUT).pollInSameThread().untilAsserted(() -> assertThat(
-                            cluster.execute(Map.of(), 2, "status"))
-                    .contains(call));
+            await().atMost(InstanceCluster.START_TIMEOUT)
+                    .pollInSameThread()
+                    .untilAsserted(() ->
+                            assertThat(cluster.execute(Map.of(), 2, "status")).contains(call));
         }
     }
 

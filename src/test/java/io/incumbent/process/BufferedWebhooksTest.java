@@ -106,14 +106,15 @@ class BufferedWebhooksTest {
 
         awaitDelivered(1);
         assertThat(target.requests().getFirst().header("incumbent-query")).contains("source=newsletter&order=7");
-        await().atMost(TIMEOUT).untilAsserted(() -> given(at(leader.httpPort()))
-                .get("/status")
-                .then()
-                .body(
-                        "deliveries.rejected.source",
-                        contains("shop"),
-                        "deliveries.rejected.reason",
-                        contains("unavailable")));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> given(at(leader.httpPort()))
+                        .get("/status")
+                        .then()
+                        .body(
+                                "deliveries.rejected.source",
+                                contains("shop"),
+                                "deliveries.rejected.reason",
+                                contains("unavailable")));
     }
 
     @Test
@@ -163,11 +164,12 @@ class BufferedWebhooksTest {
 
     /** Delivery is at least once, so duplicates are checked in the database. */
     private void awaitDelivered(Integer... numbers) {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(target.requests().stream()
-                        .map(request -> new JsonObject(request.body().text()).getInteger("number"))
-                        .distinct())
-                .as(cluster::logs)
-                .containsExactly(numbers));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(target.requests().stream()
+                                .map(request -> new JsonObject(request.body().text()).getInteger("number"))
+                                .distinct())
+                        .as(cluster::logs)
+                        .containsExactly(numbers));
         assertThat(cluster.rows("SELECT id FROM signals")).hasSameSizeAs(numbers);
     }
 }

@@ -95,9 +95,10 @@ class ClientConformanceTest {
     }
 
     private void awaitCandidacies(String... expected) {
-        await().atMost(InstanceCluster.START_TIMEOUT).untilAsserted(() -> assertThat(
-                        LeadershipStoreFixture.at(database).rows("SELECT candidacy FROM instance_metadata"))
-                .containsExactlyInAnyOrder(expected));
+        await().atMost(InstanceCluster.START_TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                LeadershipStoreFixture.at(database).rows("SELECT candidacy FROM instance_metadata"))
+                        .containsExactlyInAnyOrder(expected));
     }
 
     @ParameterizedTest

@@ -67,8 +67,10 @@ class ColdStartTest {
             var others = processes.stream()
                     .filter(process -> process != pausedInstance)
                     .toList();
-            await("an instance reports the lock holder").atMost(TIMEOUT).until(() -> others.stream()
-                    .anyMatch(process -> healthField(process, "message").contains("pid=")));
+            await("an instance reports the lock holder")
+                    .atMost(TIMEOUT)
+                    .until(() -> others.stream()
+                            .anyMatch(process -> healthField(process, "message").contains("pid=")));
 
             blocker.rollback();
 
@@ -119,8 +121,9 @@ class ColdStartTest {
     }
 
     private static void awaitReady(List<InstanceProcess> processes) {
-        await("all instances are ready").atMost(TIMEOUT).until(() -> processes.stream()
-                .allMatch(process -> state(process) == DatabaseState.READY));
+        await("all instances are ready")
+                .atMost(TIMEOUT)
+                .until(() -> processes.stream().allMatch(process -> state(process) == DatabaseState.READY));
     }
 
     private static DatabaseState state(InstanceProcess instance) {

@@ -97,8 +97,10 @@ class CorruptRecordRecoveryTest {
 
         for (var invalidTerm : new String[] {"9223372036854775807", "99999999999999999999", "seven"}) {
             redis.withClient(client -> client.hset(termKey, "term", invalidTerm));
-            await("the next renewal overwrites it", () -> redis.withClient(client -> client.hget(termKey, "term"))
-                    .equals(Long.toString(term)));
+            await(
+                    "the next renewal overwrites it",
+                    () -> redis.withClient(client -> client.hget(termKey, "term"))
+                            .equals(Long.toString(term)));
         }
 
         assertThat(stableCluster.leaderTerm(leader)).isEqualTo(term);

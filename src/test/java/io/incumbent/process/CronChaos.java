@@ -199,17 +199,13 @@ final class CronChaos implements AutoCloseable {
             throws IOException, InterruptedException {
         var duration = periods(random.nextDouble(fault.testsRideThrough() ? 0.9 : 0.2, 1.8));
         var host = hosts.get(random.nextInt(HOSTS));
-        var victim =
-                switch (fault) {
-                    case KILL_RUNNER, STOP_RUNNER, PAUSE_RUNNER ->
-                        awaitVictim(tick, CronInvocation::isRunningJob, random);
-                    case KILL_EARLY, PAUSE_EARLY -> awaitVictim(tick, CronInvocation::hasBegun, random);
-                    case PARTITION, POSTGRES_CRASH, POSTGRES_FREEZE, REDIS_CRASH ->
-                        awaitVictim(
-                                tick,
-                                random.nextBoolean() ? CronInvocation::hasBegun : CronInvocation::isRunningJob,
-                                random);
-                };
+        var victim = switch (fault) {
+            case KILL_RUNNER, STOP_RUNNER, PAUSE_RUNNER -> awaitVictim(tick, CronInvocation::isRunningJob, random);
+            case KILL_EARLY, PAUSE_EARLY -> awaitVictim(tick, CronInvocation::hasBegun, random);
+            case PARTITION, POSTGRES_CRASH, POSTGRES_FREEZE, REDIS_CRASH ->
+                awaitVictim(
+                        tick, random.nextBoolean() ? CronInvocation::hasBegun : CronInvocation::isRunningJob, random);
+        };
         Thread.sleep(periods(random.nextDouble(fault.testsRideThrough() ? 0.4 : 0.08)));
         if (victim.isEmpty() || !victim.get().process().isAlive()) {
             return false;

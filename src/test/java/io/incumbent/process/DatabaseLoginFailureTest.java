@@ -88,10 +88,11 @@ class DatabaseLoginFailureTest {
 
             proxy.setBlackhole(false);
 
-            Awaitility.await("the instance becomes the leader").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            cluster.isLeader(instance))
-                    .as(() -> cluster.log(instance))
-                    .isTrue());
+            Awaitility.await("the instance becomes the leader")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.isLeader(instance))
+                            .as(() -> cluster.log(instance))
+                            .isTrue());
         }
     }
 

@@ -75,8 +75,9 @@ class DeliveringLeaderTest {
         var response = new CompletableFuture<Reply>();
         target.respondWith(_ -> new Reply.Deferred(response));
         var signal = send();
-        await("the delivery has started").atMost(TIMEOUT).until(() -> !target.pending()
-                .isEmpty());
+        await("the delivery has started")
+                .atMost(TIMEOUT)
+                .until(() -> !target.pending().isEmpty());
 
         leader.stop();
         cluster.awaitRows("SELECT candidacy FROM instances WHERE held_term = " + term, "draining");
@@ -96,17 +97,20 @@ class DeliveringLeaderTest {
     @Extended
     void nextLeaderRunsMissedSchedule() throws Exception {
         target.respondWith(_ -> Reply.status(200));
-        await("the schedule is registered").atMost(TIMEOUT).until(() -> !rows("SELECT name FROM schedules")
-                .isEmpty());
+        await("the schedule is registered")
+                .atMost(TIMEOUT)
+                .until(() -> !rows("SELECT name FROM schedules").isEmpty());
         leader.stop();
         leader.awaitExit();
         PostgresServer.execute(database, "UPDATE schedules SET fired_until = fired_until - interval '1 year'");
 
         cluster.scaleAndAwaitLeader(1);
 
-        await("delivered").atMost(TIMEOUT).until(() -> target.requests().stream()
-                .flatMap(request -> request.header("incumbent-key").stream())
-                .anyMatch(key -> key.matches("report@\\d+-01-01T00:00:00Z")));
+        await("delivered")
+                .atMost(TIMEOUT)
+                .until(() -> target.requests().stream()
+                        .flatMap(request -> request.header("incumbent-key").stream())
+                        .anyMatch(key -> key.matches("report@\\d+-01-01T00:00:00Z")));
     }
 
     private static boolean leaseExists() {
@@ -151,8 +155,9 @@ class DeliveringLeaderTest {
 
         var signal = send();
 
-        await("failed attempts are counted").atMost(TIMEOUT).until(() -> deliveryState(signal)
-                .matches("FAILED ([3-9]|\\d\\d+)"));
+        await("failed attempts are counted")
+                .atMost(TIMEOUT)
+                .until(() -> deliveryState(signal).matches("FAILED ([3-9]|\\d\\d+)"));
         assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
         target.respondWith(_ -> Reply.status(200));
         await("delivered").atMost(TIMEOUT).until(() -> deliveryState(signal).startsWith("COMPLETED"));

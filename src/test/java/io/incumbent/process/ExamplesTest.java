@@ -149,9 +149,10 @@ class ExamplesTest {
 
         var output = run(language, "Webhooks", targetPort);
         // A delivery that failed during the example's startup would be retried only after a long backoff.
-        await("the example is listening").atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> new Socket(
-                        "localhost", targetPort)
-                .close());
+        await("the example is listening")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> new Socket("localhost", targetPort).close());
 
         var signal = send(pushCluster, language);
 

@@ -84,10 +84,12 @@ class FailedHandoverTest {
         // The standby now receives the nomination. Its connection is the only one that stays idle after a read-back.
         var prepared = "SELECT pid FROM pg_stat_activity WHERE usename = 'application'"
                 + " AND query LIKE '%NOT pg_is_in_recovery() AS granted%'";
-        await("the connection is open").atMost(TIMEOUT).until(() -> !group.rows(prepared)
-                .isEmpty());
-        await("the connection is closed").atMost(TIMEOUT).until(() -> group.rows(prepared)
-                .isEmpty());
+        await("the connection is open")
+                .atMost(TIMEOUT)
+                .until(() -> !group.rows(prepared).isEmpty());
+        await("the connection is closed")
+                .atMost(TIMEOUT)
+                .until(() -> group.rows(prepared).isEmpty());
     }
 
     @Test
@@ -133,8 +135,10 @@ class FailedHandoverTest {
     }
 
     private void awaitFile(String name) {
-        await(name).atMost(TIMEOUT).untilAsserted(() -> assertThat(directory.resolve(name))
-                .as(group.cluster::logs)
-                .exists());
+        await(name)
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(directory.resolve(name))
+                        .as(group.cluster::logs)
+                        .exists());
     }
 }

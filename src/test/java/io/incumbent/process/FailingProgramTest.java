@@ -52,10 +52,12 @@ class FailingProgramTest {
             first.awaitLog("keeps failing");
             assertThat(terms(group)).containsExactly("first failed", "second failed", "third");
             assertThat(group.cluster.log(third)).doesNotContain("delaying");
-            await("both replicas have recorded their failures").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            group.rows("SELECT name FROM work_failures WHERE quick AND exit_code = 3"
-                                    + " GROUP BY name HAVING count(*) >= 3"))
-                    .hasSize(2));
+            await("both replicas have recorded their failures")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(group.rows("SELECT name FROM work_failures WHERE quick AND exit_code = 3"
+                                            + " GROUP BY name HAVING count(*) >= 3"))
+                                    .hasSize(2));
 
             // End the backoff of one replica.
             group.rows("UPDATE work_failures SET failed_at = failed_at - interval '30 min'"

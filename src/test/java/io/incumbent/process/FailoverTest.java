@@ -103,9 +103,10 @@ class FailoverTest {
         assertThat(probeStatuses(leader)).containsExactly(200, 200, 200, 200, 503, 200, 200, 200);
         for (var standby : cluster.others(leader)) {
             assertThat(probeStatuses(standby)).containsExactly(503, 503, 503, 503, 200, 200, 200, 200);
-            Awaitility.await("the standby knows the leader").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            cluster.awaitView(standby).leader())
-                    .contains(leaderId));
+            Awaitility.await("the standby knows the leader")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(cluster.awaitView(standby).leader()).contains(leaderId));
             ids.add(cluster.awaitView(standby).instance());
         }
         assertThat(ids).doesNotHaveDuplicates().allMatch(id -> id.matches("web-[0-9a-f]{8}"));
@@ -258,8 +259,9 @@ class FailoverTest {
     }
 
     private void awaitFormerLeaderDemotion() {
-        Awaitility.await("the former leader is a standby").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.client().status(victim.httpPort(), "/follower"))
-                .isEqualTo(200));
+        Awaitility.await("the former leader is a standby")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.client().status(victim.httpPort(), "/follower"))
+                        .isEqualTo(200));
     }
 }

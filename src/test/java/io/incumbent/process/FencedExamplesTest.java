@@ -118,25 +118,22 @@ class FencedExamplesTest {
     /** Starts an example and returns the path of its output file. */
     private Path run(Example example, int port) throws IOException {
         var database = "postgresql://127.0.0.1:" + postgres.port() + "/incumbent?user=shop&password=secret";
-        var command =
-                switch (example) {
-                    case SERVICE -> {
-                        var node = Program.NODE.path();
-                        assumeTrue(
-                                Files.exists(NODE_MODULES.resolve("pg")), "No pg: `make test-programs` installs it.");
-                        yield List.of(node, EXAMPLES + "/service.js", "" + port, database);
-                    }
-                    case SCHEDULER ->
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                "target/quarkus-app/lib/main/*",
-                                EXAMPLES + "/Scheduler.java",
-                                "" + port,
-                                "jdbc:" + database);
-                };
+        var command = switch (example) {
+            case SERVICE -> {
+                var node = Program.NODE.path();
+                assumeTrue(Files.exists(NODE_MODULES.resolve("pg")), "No pg: `make test-programs` installs it.");
+                yield List.of(node, EXAMPLES + "/service.js", "" + port, database);
+            }
+            case SCHEDULER ->
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        "target/quarkus-app/lib/main/*",
+                        EXAMPLES + "/Scheduler.java",
+                        "" + port,
+                        "jdbc:" + database);
+        };
         var output = processes.directory().resolve("output-" + port);
         processes.start(command, Map.of("NODE_PATH", NODE_MODULES.toString()), output);
         return output;

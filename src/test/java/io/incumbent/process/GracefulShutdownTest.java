@@ -141,8 +141,9 @@ class GracefulShutdownTest {
                         + " EXECUTE FUNCTION fail()");
 
         leader.stop();
-        Awaitility.await("the shutdown waits").atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.log(leader))
-                .contains("has not confirmed the release"));
+        Awaitility.await("the shutdown waits")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.log(leader)).contains("has not confirmed the release"));
         PostgresServer.execute(
                 database,
                 "CREATE OR REPLACE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'");

@@ -45,8 +45,9 @@ class HealthCommandTest {
 
             var status = await("the instance reports that the work is failing")
                     .atMost(OperatedGroup.TIMEOUT)
-                    .until(() -> given(at(instance.httpPort())).get("/leadership"), response -> response.jsonPath()
-                            .getBoolean("work.failing"));
+                    .until(
+                            () -> given(at(instance.httpPort())).get("/leadership"),
+                            response -> response.jsonPath().getBoolean("work.failing"));
             assertThat(status.asString()).contains("exit code 3").doesNotContain("MISCONF");
             // The status comes from memory, and the next heartbeat saves the failure.
             group.cluster.awaitRows("SELECT cause FROM work_failures", "unhealthy");

@@ -177,8 +177,9 @@ class IdleCostTest {
         assertThat(standbyStatements).isBetween(1L, maxStatements);
         assertThat(leaseReads).isLessThanOrEqualTo(3 * (renewals / 10 + 1));
         // Two concurrent calls can cause one additional connection to be opened.
-        assertThat(redisLog.nonScriptCommands()).hasSizeLessThanOrEqualTo(2).allSatisfy(command -> assertThat(command)
-                .contains("\"hello\""));
+        assertThat(redisLog.nonScriptCommands())
+                .hasSizeLessThanOrEqualTo(2)
+                .allSatisfy(command -> assertThat(command).contains("\"hello\""));
         assertThat(cpuPercentages).allMatch(percent -> percent < MAX_CPU_PERCENT);
         assertThat(dispatcherStatements)
                 .isLessThan((STATEMENTS_PER_RENEWAL + STATEMENTS_PER_INSPECTION) * renewals

@@ -75,8 +75,9 @@ class LargeSignalsTest {
             var leader = cluster.scaleAndAwaitLeader(1);
             insertLargeSignals(cluster);
 
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(deliveryStateSummary(cluster))
-                    .isEqualTo("COMPLETED 1 100"));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(deliveryStateSummary(cluster)).isEqualTo("COMPLETED 1 100"));
             assertThat(leader.isAlive()).isTrue();
         }
     }

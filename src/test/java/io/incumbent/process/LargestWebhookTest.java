@@ -123,7 +123,9 @@ class LargestWebhookTest {
 
     private void awaitDelivery(String id, int bytes) {
         var expected = payload(id, bytes);
-        await("the delivery of " + id).atMost(TIMEOUT).until(() -> target.requests().stream()
-                .anyMatch(request -> request.body().text().equals(expected)));
+        await("the delivery of " + id)
+                .atMost(TIMEOUT)
+                .until(() -> target.requests().stream()
+                        .anyMatch(request -> request.body().text().equals(expected)));
     }
 }

@@ -71,8 +71,9 @@ class LogFormatTest {
             cluster.awaitLeader();
             target.respondWith(_ -> Reply.status(503));
             Webhooks.send(first, "order 17", "{}", Map.of("traceparent", TRACEPARENT, "tracestate", TRACESTATE));
-            await("the first leader's attempt").atMost(TIMEOUT).until(() -> !target.requests()
-                    .isEmpty());
+            await("the first leader's attempt")
+                    .atMost(TIMEOUT)
+                    .until(() -> !target.requests().isEmpty());
             first.kill();
             cluster.awaitLeadership(second);
             target.respondWith(_ -> Reply.status(200));
@@ -121,9 +122,12 @@ class LogFormatTest {
                 .contains("sequence", "loggerName", "level", "message", "threadName", "threadId", "processId", "fields")
                 .doesNotContain("mdc", "exception");
         var fields = object.getJsonObject("fields").getMap();
-        assertThat(fields.values()).as(line).allSatisfy(value -> assertThat(value)
-                .isInstanceOfSatisfying(String.class, text -> assertThat(object.getString("message"))
-                        .contains(text)));
+        assertThat(fields.values())
+                .as(line)
+                .allSatisfy(value -> assertThat(value)
+                        .isInstanceOfSatisfying(
+                                String.class,
+                                text -> assertThat(object.getString("message")).contains(text)));
         return object;
     }
 

@@ -47,11 +47,13 @@ class ObserverExampleTest {
 
             var observer = cluster.run(environment, arguments);
 
-            Awaitility.await().atMost(InstanceCluster.START_TIMEOUT).untilAsserted(() -> assertThat(List.of(
-                            cluster.client().status(pagePort, "/access"),
-                            cluster.client().status(metricsPort, "/q/health/live")))
-                    .as(() -> cluster.log(observer))
-                    .containsOnly(200));
+            Awaitility.await()
+                    .atMost(InstanceCluster.START_TIMEOUT)
+                    .untilAsserted(() -> assertThat(List.of(
+                                    cluster.client().status(pagePort, "/access"),
+                                    cluster.client().status(metricsPort, "/q/health/live")))
+                            .as(() -> cluster.log(observer))
+                            .containsOnly(200));
         }
     }
 

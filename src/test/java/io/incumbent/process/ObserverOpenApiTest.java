@@ -72,8 +72,9 @@ class ObserverOpenApiTest {
     private void checkLimits(InstanceProcess observer) {
         var queries = new HashMap<String, Integer>();
         calls.forEach(call -> queries.putAll(call.boundaryQueries()));
-        assertThat(queries).isNotEmpty().allSatisfy((uri, status) -> get(observer, uri)
-                .statusCode(status));
+        assertThat(queries)
+                .isNotEmpty()
+                .allSatisfy((uri, status) -> get(observer, uri).statusCode(status));
     }
 
     private static void checkGeneratedRequests(InstanceProcess observer) throws IOException, InterruptedException {

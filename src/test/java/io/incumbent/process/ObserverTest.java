@@ -119,14 +119,15 @@ class ObserverTest {
     }
 
     private static void checkAlerts(PrometheusServer prometheus) {
-        await("the alerts fire").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        prometheus.query("ALERTS{alertstate='firing'}"))
-                .map(alert -> alert.at("/metric/alertname").asText() + " "
-                        + alert.at("/metric/group").asText())
-                .containsExactlyInAnyOrder(
-                        "IncumbentJobFailed " + FAILED,
-                        "IncumbentJobOverdue " + OVERDUE,
-                        "IncumbentWorkFailing " + CRASHING));
+        await("the alerts fire")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(prometheus.query("ALERTS{alertstate='firing'}"))
+                        .map(alert -> alert.at("/metric/alertname").asText() + " "
+                                + alert.at("/metric/group").asText())
+                        .containsExactlyInAnyOrder(
+                                "IncumbentJobFailed " + FAILED,
+                                "IncumbentJobOverdue " + OVERDUE,
+                                "IncumbentWorkFailing " + CRASHING));
     }
 
     private static void checkMetrics(InstanceProcess observer) {
@@ -157,8 +158,9 @@ class ObserverTest {
         assertThat(groups.cluster.execute(ObservedGroups.observerSettings(), 2, "groups", "--check"))
                 .containsPattern("report +idle +dead_letters ")
                 .contains("Groups that need attention (4 of 20):");
-        await("the dead letter is reported").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
-                .containsPattern(attention + "1.0"));
+        await("the dead letter is reported")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(scrape(observer)).containsPattern(attention + "1.0"));
         new OpenApiSchemas()
                 .assertMatches(
                         "GroupList", new JsonObject(get(observer, "/groups").asString()));
@@ -166,8 +168,9 @@ class ObserverTest {
 
         groups.execute("UPDATE deliveries SET status = 'COMPLETED'");
 
-        await("the problem is resolved").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
-                .containsPattern(attention + "0.0"));
+        await("the problem is resolved")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(scrape(observer)).containsPattern(attention + "0.0"));
     }
 
     private static void checkRetirement(ObservedGroups groups, InstanceProcess observer) throws IOException {
@@ -178,9 +181,11 @@ class ObserverTest {
                                 .replace("\\set", "--"));
         groups.cluster.execute(Map.of("INCUMBENT_DATABASE_USERNAME", "application"), 0, "retire", "--group", OVERDUE);
 
-        await("the group is gone").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
-                .contains("group=\"billing\"")
-                .doesNotContain("group=\"backup\""));
+        await("the group is gone")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(scrape(observer))
+                        .contains("group=\"billing\"")
+                        .doesNotContain("group=\"backup\""));
         get(observer, "/groups/backup/status").then().statusCode(404);
 
         groups.runJob(OVERDUE, "1d", 0);
@@ -209,9 +214,11 @@ class ObserverTest {
     private static void checkDatabaseOutage(ObservedGroups groups, InstanceProcess observer) throws IOException {
         groups.postgres.stop();
 
-        await("the outage is reported").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
-                .contains("incumbent_observer_database_up 0.0")
-                .doesNotContain("group="));
+        await("the outage is reported")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(scrape(observer))
+                        .contains("incumbent_observer_database_up 0.0")
+                        .doesNotContain("group="));
         get(observer, "/groups").then().statusCode(503);
         given(at(observer.managementPort())).get("/q/health/live").then().statusCode(200);
 

@@ -74,17 +74,20 @@ final class OperatedGroup implements AutoCloseable {
     }
 
     void awaitLeadership(InstanceProcess instance) {
-        await("the instance is the leader").atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.leaders())
-                .as(cluster::logs)
-                .containsExactly(instance));
+        await("the instance is the leader")
+                .atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(cluster.leaders()).as(cluster::logs).containsExactly(instance));
     }
 
     /** Waits until the instance could take over. */
     void awaitStandby(InstanceProcess instance) {
-        await("the instance is a standby").atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
-                        rows("SELECT instance FROM instances WHERE may_take_over"))
-                .as(cluster::logs)
-                .contains(cluster.view(instance).orElseThrow().instance()));
+        await("the instance is a standby")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(rows("SELECT instance FROM instances WHERE may_take_over"))
+                        .as(cluster::logs)
+                        .contains(cluster.view(instance).orElseThrow().instance()));
     }
 
     @Override

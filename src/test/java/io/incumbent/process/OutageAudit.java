@@ -65,17 +65,19 @@ record OutageAudit(OutageGroup group, long term, List<String> history) {
     void awaitHealthy() {
         int events = group.leader().events().size();
         for (var member : group.members()) {
-            eventually().untilAsserted(() -> assertThatObject(status(member))
-                    .as(group::describe)
-                    .matches(status -> status.path("state").asText().equals("healthy"), "healthy")
-                    .matches(
-                            status -> status.path("standbys").asInt()
-                                    == group.standbys().size(),
-                            "all standbys"));
+            eventually()
+                    .untilAsserted(() -> assertThatObject(status(member))
+                            .as(group::describe)
+                            .matches(status -> status.path("state").asText().equals("healthy"), "healthy")
+                            .matches(
+                                    status -> status.path("standbys").asInt()
+                                            == group.standbys().size(),
+                                    "all standbys"));
         }
-        eventually().untilAsserted(() -> assertThat(group.leader().events().size())
-                .as(group::describe)
-                .isGreaterThan(events));
+        eventually()
+                .untilAsserted(() -> assertThat(group.leader().events().size())
+                        .as(group::describe)
+                        .isGreaterThan(events));
     }
 
     /** Checks the logs and counters, which also reveal an interruption between two calls of {@link #assertLeading}. */
@@ -94,10 +96,11 @@ record OutageAudit(OutageGroup group, long term, List<String> history) {
 
     /** Waits until a standby works, checks that the leader's work ended earlier, and returns when it began. */
     Instant awaitTakeover() {
-        eventually().untilAsserted(() -> assertThat(group.standbys())
-                .as(group::describe)
-                // Several steps give the former leader's work time to show that it is still running.
-                .anyMatch(standby -> standby.events().size() > 10));
+        eventually()
+                .untilAsserted(() -> assertThat(group.standbys())
+                        .as(group::describe)
+                        // Several steps give the former leader's work time to show that it is still running.
+                        .anyMatch(standby -> standby.events().size() > 10));
         var spans = spans();
         assertThat(spans).as(group::describe).hasSize(2);
         assertThat(WorkAudit.violations(spans)).as(group::describe).isEmpty();

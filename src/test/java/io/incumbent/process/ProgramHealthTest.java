@@ -198,12 +198,14 @@ class ProgramHealthTest {
     }
 
     private static void awaitTitle(OperatedGroup group, InstanceProcess instance, String pattern) {
-        await(pattern).atMost(OperatedGroup.TIMEOUT).untilAsserted(() -> assertThat(group.cluster
-                        .client()
-                        .getJson(instance.httpPort(), "/status")
-                        .map(status -> status.path("title").asText())
-                        .orElse(""))
-                .matches(pattern));
+        await(pattern)
+                .atMost(OperatedGroup.TIMEOUT)
+                .untilAsserted(() -> assertThat(group.cluster
+                                .client()
+                                .getJson(instance.httpPort(), "/status")
+                                .map(status -> status.path("title").asText())
+                                .orElse(""))
+                        .matches(pattern));
     }
 
     private static void awaitRunning(OperatedGroup group) {

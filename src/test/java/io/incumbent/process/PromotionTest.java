@@ -58,11 +58,12 @@ class PromotionTest {
             var instances = List.of(cluster.start(Map.of(TTL, "10m")), cluster.start(Map.of(TTL, "10m")));
 
             for (var instance : instances) {
-                await().atMost(InstanceCluster.START_TIMEOUT).untilAsserted(() -> assertThat(cluster.client()
-                                .getJson(instance.httpPort(), "/status")
-                                .map(Object::toString))
-                        .hasValueSatisfying(status -> assertThat(status)
-                                .contains("no_leader", "waiting after a PostgreSQL promotion", "one TTL")));
+                await().atMost(InstanceCluster.START_TIMEOUT)
+                        .untilAsserted(() -> assertThat(cluster.client()
+                                        .getJson(instance.httpPort(), "/status")
+                                        .map(Object::toString))
+                                .hasValueSatisfying(status -> assertThat(status)
+                                        .contains("no_leader", "waiting after a PostgreSQL promotion", "one TTL")));
             }
             assertThat(cluster.execute(Map.of(), 0, "groups", "--json"))
                     .contains("waiting after a PostgreSQL promotion");

@@ -70,13 +70,14 @@ class ProviderHandshakeTest {
                     .statusCode(200)
                     .body(is("{\"challenge\":\"abc\"}"));
             // Retry, because the first write of a new process can time out on a busy machine.
-            await().atMost(InstanceCluster.START_TIMEOUT).untilAsserted(() -> given(at(port))
-                    .body("{\"type\":\"order\"}")
-                    .post("/signals/shop?token=" + SECRET)
-                    .then()
-                    .statusCode(202)
-                    .header("X-Receiver", "hooks")
-                    .body(is("[accepted]")));
+            await().atMost(InstanceCluster.START_TIMEOUT)
+                    .untilAsserted(() -> given(at(port))
+                            .body("{\"type\":\"order\"}")
+                            .post("/signals/shop?token=" + SECRET)
+                            .then()
+                            .statusCode(202)
+                            .header("X-Receiver", "hooks")
+                            .body(is("[accepted]")));
         }
     }
 }

@@ -171,7 +171,8 @@ class RealWorldProgramsTest {
         var processes = descendants(incumbent);
         assertThat(processes).hasSizeGreaterThan(1);
         incumbent.kill();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(processes)
-                .noneMatch(process -> process.info().command().isPresent()));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(processes)
+                        .noneMatch(process -> process.info().command().isPresent()));
     }
 }

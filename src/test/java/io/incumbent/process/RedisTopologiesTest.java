@@ -65,9 +65,10 @@ class RedisTopologiesTest {
             primary.withClient(RedisTopologiesTest::assignAllSlots);
             replica.withClient(redis -> redis.clusterMeet("127.0.0.1", primary.port()));
             var primaryId = primary.withClient(Jedis::clusterMyId);
-            Awaitility.await().ignoreExceptions().until(() -> replica.withClient(
-                            redis -> redis.clusterReplicate(primaryId))
-                    .equals("OK"));
+            Awaitility.await()
+                    .ignoreExceptions()
+                    .until(() -> replica.withClient(redis -> redis.clusterReplicate(primaryId))
+                            .equals("OK"));
             var leader = cluster.start();
             cluster.awaitLeadership(leader);
             cluster.awaitRows("SELECT redis_replicas FROM instance_metadata", "1");
@@ -115,11 +116,13 @@ class RedisTopologiesTest {
     }
 
     private static void awaitStatus(InstanceCluster cluster, InstanceProcess instance, String field, String text) {
-        Awaitility.await(field).atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.client()
-                        .getJson(instance.httpPort(), "/status")
-                        .map(status -> status.at(field).asText())
-                        .orElse(""))
-                .contains(text));
+        Awaitility.await(field)
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.client()
+                                .getJson(instance.httpPort(), "/status")
+                                .map(status -> status.at(field).asText())
+                                .orElse(""))
+                        .contains(text));
     }
 
     private static RedisServer startClusterNode() {
@@ -210,9 +213,10 @@ class RedisTopologiesTest {
     /** While the leader stays the same, only a store check deletes a key. Its second DEL is its last write. */
     private static void awaitStoreCheck(RedisServer redis) {
         redis.withClient(Jedis::configResetStat);
-        Awaitility.await("a store check").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        redis.<String>withClient(jedis -> jedis.info("commandstats")))
-                .containsPattern("cmdstat_del:calls=(?!1,)"));
+        Awaitility.await("a store check")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(redis.<String>withClient(jedis -> jedis.info("commandstats")))
+                        .containsPattern("cmdstat_del:calls=(?!1,)"));
     }
 
     private static Map<String, String> sentinelSettings(RedisSentinel sentinel) {

@@ -137,15 +137,17 @@ class ReshardedClusterTest {
                             Files.createDirectory(nodes.directory().resolve("node" + port)));
             nodes.start(List.of(command.split(" ")), Map.of(), nodes.directory().resolve(port + ".log"));
         }
-        await().atMost(TIMEOUT).until(() -> IntStream.range(0, 6)
-                .allMatch(node -> redisCli(node, "ping").equals("PONG")));
+        await().atMost(TIMEOUT)
+                .until(() -> IntStream.range(0, 6)
+                        .allMatch(node -> redisCli(node, "ping").equals("PONG")));
         redisCli(
                 0,
                 "--cluster create "
                         + IntStream.range(0, 6).mapToObj(this::address).collect(Collectors.joining(" "))
                         + " --cluster-replicas 1 --cluster-yes");
-        await().atMost(TIMEOUT).until(() -> IntStream.range(0, 6)
-                .allMatch(node -> redisCli(node, "cluster info").contains("cluster_state:ok")));
+        await().atMost(TIMEOUT)
+                .until(() -> IntStream.range(0, 6)
+                        .allMatch(node -> redisCli(node, "cluster info").contains("cluster_state:ok")));
     }
 
     private String address(int node) {

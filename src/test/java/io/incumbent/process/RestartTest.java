@@ -46,8 +46,9 @@ class RestartTest {
             Webhooks.post(given(at(leader.httpPort())).body("{}"), "/signals")
                     .then()
                     .statusCode(200);
-            await("the delivery has started").atMost(TIMEOUT).until(() -> !target.pending()
-                    .isEmpty());
+            await("the delivery has started")
+                    .atMost(TIMEOUT)
+                    .until(() -> !target.pending().isEmpty());
             target.respondWith(_ -> Reply.status(200));
 
             for (int crashes = 0; crashes < 3; crashes++) {
@@ -60,10 +61,11 @@ class RestartTest {
                     .until(() -> target.requests().size() >= 2);
             int port = leader.httpPort();
             // Retry, because the client returns an empty history if the request times out.
-            await("the history records the crashes").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            cluster.client().history(port, 4))
-                    .extracting(entry -> entry.whyLost().orElse("leads"))
-                    .containsExactly("leads", "crashed", "crashed", "crashed"));
+            await("the history records the crashes")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.client().history(port, 4))
+                            .extracting(entry -> entry.whyLost().orElse("leads"))
+                            .containsExactly("leads", "crashed", "crashed", "crashed"));
         }
     }
 
@@ -74,10 +76,12 @@ class RestartTest {
      */
     private static InstanceProcess startLeader(InstanceCluster cluster) throws IOException {
         var started = cluster.start();
-        await("the instance becomes the leader").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.client().status(started.managementPort(), "/q/health/group/leader"))
-                .as(() -> started.logTail(12))
-                .isEqualTo(200));
+        await("the instance becomes the leader")
+                .atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(cluster.client().status(started.managementPort(), "/q/health/group/leader"))
+                                .as(() -> started.logTail(12))
+                                .isEqualTo(200));
         return started;
     }
 }

@@ -46,10 +46,11 @@ class RideThroughAlertsTest {
                 postgres.stop();
                 Files.createFile(crashFile);
 
-                Awaitility.await("the alert fires").atMost(START_TIMEOUT).untilAsserted(() -> assertThat(
-                                prometheus.firingAlerts())
-                        .as(() -> cluster.log(leader))
-                        .containsKey("IncumbentWorkFailing"));
+                Awaitility.await("the alert fires")
+                        .atMost(START_TIMEOUT)
+                        .untilAsserted(() -> assertThat(prometheus.firingAlerts())
+                                .as(() -> cluster.log(leader))
+                                .containsKey("IncumbentWorkFailing"));
                 assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
             }
         }

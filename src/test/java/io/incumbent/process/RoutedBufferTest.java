@@ -119,10 +119,10 @@ class RoutedBufferTest {
                 var proxy = ReverseProxy.forBufferingInstances(kind, List.of(instance.port(), instance.port()))) {
             post(proxy, "tradingview");
 
-            await().untilAsserted(
-                            () -> assertThat(instance.requests()).isNotEmpty().allSatisfy(request -> assertThat(
-                                            request.header("connection"))
-                                    .hasValue("close")));
+            await().untilAsserted(() -> assertThat(instance.requests())
+                    .isNotEmpty()
+                    .allSatisfy(
+                            request -> assertThat(request.header("connection")).hasValue("close")));
         }
     }
 

@@ -45,9 +45,10 @@ class RoutedInstancesTest {
                 first.resume();
             }
             // Wait until the former leader has seen the new leader, so that it has no Kubernetes writes still pending.
-            await().atMost(TIMEOUT).until(() -> cluster.view(first)
-                    .filter(view -> !view.isLeader() && view.leader().isPresent())
-                    .isPresent());
+            await().atMost(TIMEOUT)
+                    .until(() -> cluster.view(first)
+                            .filter(view -> !view.isLeader() && view.leader().isPresent())
+                            .isPresent());
             assertThat(kubernetes.endpoints("web")).containsExactly("b");
 
             second.stop();

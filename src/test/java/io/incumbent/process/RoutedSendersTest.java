@@ -138,8 +138,10 @@ class RoutedSendersTest {
 
     private void awaitStored(int additionalCount) {
         var before = senders.stream().map(sender -> sender.stored().size()).toList();
-        await("signals are stored").atMost(TIMEOUT).until(() -> IntStream.range(0, senders.size())
-                .allMatch(i -> senders.get(i).stored().size() >= before.get(i) + additionalCount));
+        await("signals are stored")
+                .atMost(TIMEOUT)
+                .until(() -> IntStream.range(0, senders.size())
+                        .allMatch(i -> senders.get(i).stored().size() >= before.get(i) + additionalCount));
     }
 
     private interface Fault {
@@ -157,8 +159,9 @@ class RoutedSendersTest {
 
     private void freezeUntilReplaced(InstanceProcess leader) throws IOException {
         leader.pause();
-        await("a standby becomes the leader").atMost(TIMEOUT).until(() -> cluster.others(leader).stream()
-                .anyMatch(cluster::isLeader));
+        await("a standby becomes the leader")
+                .atMost(TIMEOUT)
+                .until(() -> cluster.others(leader).stream().anyMatch(cluster::isLeader));
         awaitAcceptedAfter(latestTerm() - 1);
         leader.resume();
         await("the former leader is a standby")
@@ -180,9 +183,9 @@ class RoutedSendersTest {
     private void awaitAcceptedAfter(long term) {
         await("signals are accepted under a later term than " + term)
                 .atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(senders).allSatisfy(sender -> assertThat(sender.countAcceptedAfterTerm(term))
-                                .isGreaterThan(10)));
+                .untilAsserted(() -> assertThat(senders)
+                        .allSatisfy(sender ->
+                                assertThat(sender.countAcceptedAfterTerm(term)).isGreaterThan(10)));
     }
 
     /** The database may also contain signals that were never confirmed because their response was lost. */

@@ -154,10 +154,11 @@ class RunCommandTest {
             next.awaitLog("(?s)under (\\d+).*status=4 pauseMs=2000.*under \\1");
             next.awaitLog("starting the program again");
             assertThat(cluster.log(next)).doesNotContain("status=4 pauseMs=1000");
-            await("history").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            cluster.client().history(next.httpPort(), 2))
-                    .extracting(entry -> entry.whyLost().orElse("leads"))
-                    .containsExactly("leads", "exited"));
+            await("history")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.client().history(next.httpPort(), 2))
+                            .extracting(entry -> entry.whyLost().orElse("leads"))
+                            .containsExactly("leads", "exited"));
         }
     }
 

@@ -67,8 +67,9 @@ class SourceDeliverySettingsTest {
 
     private static JsonPath claim(int port, String source) {
         var request = JsonObject.of("sources", List.of(source), "leaseSeconds", 600);
-        return await().until(() -> post(port, "/signals/claims", request), response -> !response.getList("signals")
-                .isEmpty());
+        return await().until(
+                        () -> post(port, "/signals/claims", request),
+                        response -> !response.getList("signals").isEmpty());
     }
 
     private static void report(int port, JsonPath claim, JsonObject failure) {

@@ -47,8 +47,9 @@ class StepDownDuringDeliveryTest {
             target.respondWith(_ -> new Reply.Deferred(response));
             var leader = cluster.scaleAndAwaitLeader(2);
             Webhooks.send(leader, "k", "{}");
-            await("the delivery has started").atMost(TIMEOUT).until(() -> !target.requests()
-                    .isEmpty());
+            await("the delivery has started")
+                    .atMost(TIMEOUT)
+                    .until(() -> !target.requests().isEmpty());
 
             await("the leader has stepped down")
                     .atMost(TIMEOUT)
@@ -60,8 +61,9 @@ class StepDownDuringDeliveryTest {
                             == 200);
 
             var expiration = cluster.rows("SELECT due_at FROM deliveries");
-            await("the claim is extended").atMost(TIMEOUT).until(() -> !cluster.rows("SELECT due_at FROM deliveries")
-                    .equals(expiration));
+            await("the claim is extended")
+                    .atMost(TIMEOUT)
+                    .until(() -> !cluster.rows("SELECT due_at FROM deliveries").equals(expiration));
             response.complete(Reply.status(200));
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(cluster.rows("SELECT status || ' ' || attempt FROM deliveries"))

@@ -145,12 +145,15 @@ class StoreOutageTest {
     }
 
     private static void assertGapRecorded(String cause) {
-        Awaitility.await().atMost(TIMEOUT).pollInSameThread().ignoreExceptions().untilAsserted(() -> assertThat(
-                        LeadershipStoreFixture.rows(
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .pollInSameThread()
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(LeadershipStoreFixture.rows(
                                 database,
                                 "SELECT cause FROM leadership_gap"
                                         + " WHERE cause_detail IS NOT NULL AND seen_by IS NOT NULL"))
-                .contains(cause));
+                        .contains(cause));
         assertThat(LeadershipStoreFixture.rows(database, """
                         SELECT count(*) FROM leadership_gap g JOIN leadership_history h
                             ON h.group_name = g.group_name AND h.term <> g.term AND h.gained_at < g.ended_at

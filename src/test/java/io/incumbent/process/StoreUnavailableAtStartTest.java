@@ -110,10 +110,11 @@ class StoreUnavailableAtStartTest {
 
     /** Waits for exactly one warning line that contains all of the given fragments. */
     private static void awaitWarning(InstanceCluster cluster, InstanceProcess instance, String... fragments) {
-        Awaitility.await("the instance logs the problem").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        warnings(cluster.log(instance), fragments))
-                .as(() -> cluster.log(instance))
-                .hasSize(1));
+        Awaitility.await("the instance logs the problem")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(warnings(cluster.log(instance), fragments))
+                        .as(() -> cluster.log(instance))
+                        .hasSize(1));
     }
 
     private static List<String> warnings(String log, String... fragments) {

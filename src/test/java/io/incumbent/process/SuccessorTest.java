@@ -165,8 +165,9 @@ class SuccessorTest {
             var response = new CompletableFuture<Reply>();
             target.respondWith(_ -> new Reply.Deferred(response));
             Webhooks.send(leader, "1", "{}");
-            Awaitility.await("the delivery has started").atMost(TIMEOUT).until(() -> !target.pending()
-                    .isEmpty());
+            Awaitility.await("the delivery has started")
+                    .atMost(TIMEOUT)
+                    .until(() -> !target.pending().isEmpty());
 
             leader.stop();
             cluster.awaitRows(

@@ -210,10 +210,11 @@ class TradingViewOrdersTest {
     }
 
     private void awaitFills(String fault) {
-        await("deliveries after " + fault).untilAsserted(() -> assertThat(
-                        cluster.rows("SELECT signal, status FROM deliveries WHERE status NOT IN ('COMPLETED', 'DEAD')"))
-                .as(() -> example.logTail() + "\n" + cluster.logs())
-                .isEmpty());
+        await("deliveries after " + fault)
+                .untilAsserted(() -> assertThat(cluster.rows(
+                                "SELECT signal, status FROM deliveries WHERE status NOT IN ('COMPLETED', 'DEAD')"))
+                        .as(() -> example.logTail() + "\n" + cluster.logs())
+                        .isEmpty());
         assertThat(byTicker(example.fills())).as("fills after " + fault).isEqualTo(byTicker(expectedFills));
         System.out.printf(
                 "%tT after %s, the first responses were %s%n", System.currentTimeMillis(), fault, firstResponses);

@@ -177,10 +177,11 @@ class UpgradeTest {
                 for (int i = 0; i < 2; i++) {
                     var next = start(release);
                     running.add(next);
-                    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                                    cluster.client().status(next.managementPort(), "/q/health/group/instance"))
-                            .as(() -> next.logTail(5))
-                            .isEqualTo(200));
+                    await().atMost(TIMEOUT)
+                            .untilAsserted(() -> assertThat(
+                                            cluster.client().status(next.managementPort(), "/q/health/group/instance"))
+                                    .as(() -> next.logTail(5))
+                                    .isEqualTo(200));
                     stop(old.stream().limit(i + 1).toList());
                 }
                 await().atMost(TIMEOUT).until(() -> leader().isPresent());

@@ -128,10 +128,13 @@ class WebhookScenariosTest {
                     .statusCode(400);
         }
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        given(at(leader.httpPort())).get("/status").jsonPath().getList("deliveries.rejected"))
-                .extracting("source", "reason", "count")
-                .containsExactlyInAnyOrder(tuple("bot", "malformed", 2), tuple("gitlab", "encoded", 1)));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(given(at(leader.httpPort()))
+                                .get("/status")
+                                .jsonPath()
+                                .getList("deliveries.rejected"))
+                        .extracting("source", "reason", "count")
+                        .containsExactlyInAnyOrder(tuple("bot", "malformed", 2), tuple("gitlab", "encoded", 1)));
         assertThat(cluster.execute(Map.of(), 0, "status", "--url", "127.0.0.1:" + leader.httpPort()))
                 .contains("(webhooks rejected)")
                 .containsPattern("bot +malformed +2");
@@ -266,8 +269,9 @@ class WebhookScenariosTest {
 
     private static ValidatableResponse awaitCompleted(String id) {
         return await().atMost(TIMEOUT)
-                .until(() -> given(at(leader.httpPort())).get("/signals/" + id), response -> "COMPLETED"
-                        .equals(response.path("status")))
+                .until(
+                        () -> given(at(leader.httpPort())).get("/signals/" + id),
+                        response -> "COMPLETED".equals(response.path("status")))
                 .then();
     }
 

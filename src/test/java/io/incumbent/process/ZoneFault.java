@@ -97,12 +97,11 @@ record ZoneFault(
 
         var restarts = new ArrayList<Restart>();
         for (var phase : Phase.values()) {
-            boolean occurs =
-                    switch (phase) {
-                        case ONSET, FAILED_OVER -> true;
-                        case ISOLATION -> postgres == FAILING && kind == Kind.PARTITION;
-                        case OUTAGE -> postgres == FAILING;
-                    };
+            boolean occurs = switch (phase) {
+                case ONSET, FAILED_OVER -> true;
+                case ISOLATION -> postgres == FAILING && kind == Kind.PARTITION;
+                case OUTAGE -> postgres == FAILING;
+            };
             if (occurs && random.nextInt(3) == 0) {
                 int position = position(kind == Kind.PARTITION && random.nextBoolean(), random);
                 restarts.add(new Restart(phase, position, random.nextBoolean()));

@@ -59,12 +59,14 @@ final class ZoneGroup implements AutoCloseable {
     /** Waits until every instance sees a leader and two standbys. */
     void awaitComplete() {
         for (var member : members) {
-            eventually("all instances take part").untilAsserted(() -> assertThatObject(member.status())
-                    .as(this::describe)
-                    .matches(
-                            status -> status.path("state").asText().equals("healthy") || reportsOnlyCrashes(status),
-                            "healthy, or degraded only by crashes")
-                    .matches(status -> status.path("standbys").asInt() == members.size() - 1, "all standbys"));
+            eventually("all instances take part")
+                    .untilAsserted(() -> assertThatObject(member.status())
+                            .as(this::describe)
+                            .matches(
+                                    status -> status.path("state").asText().equals("healthy")
+                                            || reportsOnlyCrashes(status),
+                                    "healthy, or degraded only by crashes")
+                            .matches(status -> status.path("standbys").asInt() == members.size() - 1, "all standbys"));
         }
     }
 

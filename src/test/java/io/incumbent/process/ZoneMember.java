@@ -104,8 +104,9 @@ final class ZoneMember implements AutoCloseable {
 
     /** Returns the instance's term if it reports that it is the leader. */
     Optional<Long> leaderTerm() {
-        return cluster.view(instance()).filter(LeadershipView::isLeader).map(view -> view.term()
-                .orElseThrow());
+        return cluster.view(instance())
+                .filter(LeadershipView::isLeader)
+                .map(view -> view.term().orElseThrow());
     }
 
     JsonNode status() {

@@ -53,9 +53,9 @@ public final class TestConfig {
     }
 
     public static <T> T of(Class<T> mapping, Map<String, String> values) {
-        return mapping.cast(
-                MAPPINGS.computeIfAbsent(List.of(mapping, new HashMap<>(values)), _ -> config(mapping, values)
-                        .getConfigMapping(mapping)));
+        return mapping.cast(MAPPINGS.computeIfAbsent(
+                List.of(mapping, new HashMap<>(values)),
+                _ -> config(mapping, values).getConfigMapping(mapping)));
     }
 
     private static SmallRyeConfig config(Class<?> mapping, Map<String, String> values) {

@@ -56,14 +56,13 @@ final class PostgresProtocol implements Protocol {
                 case 'Q' -> statements.append(fields[0]).append(';');
                 default -> {}
             }
-            var completes =
-                    switch (type) {
-                        case 'P', 'B', 'D', 'C' -> Completes.NOTHING;
-                        case 'E' -> Completes.STATEMENT;
-                        // The driver sends BEGIN as a simple query, but does not wait for the response.
-                        case 'Q' -> fields[0].startsWith("BEGIN") ? Completes.STATEMENT : Completes.ROUND_TRIP;
-                        default -> Completes.ROUND_TRIP;
-                    };
+            var completes = switch (type) {
+                case 'P', 'B', 'D', 'C' -> Completes.NOTHING;
+                case 'E' -> Completes.STATEMENT;
+                // The driver sends BEGIN as a simple query, but does not wait for the response.
+                case 'Q' -> fields[0].startsWith("BEGIN") ? Completes.STATEMENT : Completes.ROUND_TRIP;
+                default -> Completes.ROUND_TRIP;
+            };
             messages.add(new Message(name(REQUESTS, type), header + body, length(header), completes));
         } while (messages.getLast().completes() != Completes.ROUND_TRIP);
         return new Request(messages, statements.toString());

@@ -36,12 +36,11 @@ final class RedisProtocol implements Protocol {
     private static String readValue(DataInputStream in) throws IOException {
         var line = readLine(in);
         var value = new StringBuilder(line);
-        int elements =
-                switch (line.charAt(0)) {
-                    case '*', '~', '>' -> size(line);
-                    case '%' -> 2 * size(line);
-                    default -> 0;
-                };
+        int elements = switch (line.charAt(0)) {
+            case '*', '~', '>' -> size(line);
+            case '%' -> 2 * size(line);
+            default -> 0;
+        };
         for (int i = 0; i < elements; i++) {
             value.append(readValue(in));
         }

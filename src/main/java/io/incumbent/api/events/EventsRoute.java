@@ -80,8 +80,9 @@ class EventsRoute {
 
     void install(@Observes Router router) {
         router.get(PATH).order(ROUTE_ORDER).handler(this::open);
-        router.head(PATH).order(ROUTE_ORDER).handler(context -> setHeaders(context.response())
-                .end());
+        router.head(PATH)
+                .order(ROUTE_ORDER)
+                .handler(context -> setHeaders(context.response()).end());
     }
 
     private void open(RoutingContext context) {

@@ -32,10 +32,12 @@ public final class JsonField {
 
     /** Also accepts a value such as 30.0, because some JSON libraries write integers that way. */
     public Optional<Long> asLong(long min, long max) {
-        return convert("an integer from " + min + " to " + max, node -> Optional.of(node)
-                .filter(number -> number.canConvertToExactIntegral() && number.canConvertToLong())
-                .map(JsonNode::longValue)
-                .filter(number -> number >= min && number <= max));
+        return convert(
+                "an integer from " + min + " to " + max,
+                node -> Optional.of(node)
+                        .filter(number -> number.canConvertToExactIntegral() && number.canConvertToLong())
+                        .map(JsonNode::longValue)
+                        .filter(number -> number >= min && number <= max));
     }
 
     public Optional<Duration> asSeconds(int min, int max) {
@@ -71,10 +73,12 @@ public final class JsonField {
 
     /** Accepts a non-empty array whose elements all match the pattern. */
     public Optional<List<String>> asNames(Pattern pattern) {
-        return convert("a non-empty array of names, such as [\"shop\"]", node -> Optional.of(node)
-                .filter(array -> array.isArray() && !array.isEmpty())
-                .map(array -> array.valueStream().map(JsonNode::asText).toList())
-                .filter(names -> names.stream().allMatch(pattern.asMatchPredicate())));
+        return convert(
+                "a non-empty array of names, such as [\"shop\"]",
+                node -> Optional.of(node)
+                        .filter(array -> array.isArray() && !array.isEmpty())
+                        .map(array -> array.valueStream().map(JsonNode::asText).toList())
+                        .filter(names -> names.stream().allMatch(pattern.asMatchPredicate())));
     }
 
     /**

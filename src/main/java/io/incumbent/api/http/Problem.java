@@ -34,20 +34,18 @@ public record Problem(
      * because it exposes class names.
      */
     public static Problem of(int status) {
-        var detail =
-                switch (status) {
-                    case 400 -> "The request is malformed.";
-                    case 404 -> "No endpoint exists at this path. See /q/openapi for the available endpoints.";
-                    case 405 ->
-                        "This endpoint does not support the request method."
-                                + " The Allow header lists the supported methods.";
-                    case 406 -> "None of the media types in the Accept header is supported. Use application/json.";
-                    case 413 -> "The request body is too large.";
-                    case 414 -> "The request URI is too long.";
-                    case 415 -> "The media type of the request body is not supported. Use application/json.";
-                    case 431 -> "The request headers are too large.";
-                    default -> "The request was rejected.";
-                };
+        var detail = switch (status) {
+            case 400 -> "The request is malformed.";
+            case 404 -> "No endpoint exists at this path. See /q/openapi for the available endpoints.";
+            case 405 ->
+                "This endpoint does not support the request method." + " The Allow header lists the supported methods.";
+            case 406 -> "None of the media types in the Accept header is supported. Use application/json.";
+            case 413 -> "The request body is too large.";
+            case 414 -> "The request URI is too long.";
+            case 415 -> "The media type of the request body is not supported. Use application/json.";
+            case 431 -> "The request headers are too large.";
+            default -> "The request was rejected.";
+        };
         return of(status, detail);
     }
 

@@ -169,8 +169,10 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     private Optional<String> singleLineParameter(String name, String description, int maxLength) {
-        return parameter(name, description + " of 1 to " + maxLength + " characters", value -> Optional.of(value)
-                .filter(text -> LogText.isStorable(text, 1, maxLength)));
+        return parameter(
+                name,
+                description + " of 1 to " + maxLength + " characters",
+                value -> Optional.of(value).filter(text -> LogText.isStorable(text, 1, maxLength)));
     }
 
     /** Parses one parameter. A parameter that appears more than once is rejected as ambiguous. */

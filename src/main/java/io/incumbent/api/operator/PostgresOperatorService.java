@@ -248,13 +248,12 @@ final class PostgresOperatorService implements OperatorService {
         if (ineligibilityReason.isEmpty()) {
             return unknownInstanceMessage(successor.get());
         }
-        var reason =
-                switch (ineligibilityReason.get()) {
-                    case "silent" -> "it has stopped sending heartbeats";
-                    case "draining" -> "it is shutting down";
-                    case "backoff" -> "its application has recently been unhealthy; uncordon it to end the backoff";
-                    default -> "it is " + ineligibilityReason.get();
-                };
+        var reason = switch (ineligibilityReason.get()) {
+            case "silent" -> "it has stopped sending heartbeats";
+            case "draining" -> "it is shutting down";
+            case "backoff" -> "its application has recently been unhealthy; uncordon it to end the backoff";
+            default -> "it is " + ineligibilityReason.get();
+        };
         return "Cannot transfer leadership to %s: %s.".formatted(successor.get(), reason);
     }
 

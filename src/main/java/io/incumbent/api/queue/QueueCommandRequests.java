@@ -164,7 +164,8 @@ final class QueueCommandRequests {
     }
 
     private static Optional<BatchCursor> parseCursor(JsonField cursor) {
-        return cursor.asString().map(text -> BatchCursor.parse(text)
-                .orElseThrow(() -> cursor.invalid("the value of 'next' in the previous response")));
+        return cursor.asString()
+                .map(text -> BatchCursor.parse(text)
+                        .orElseThrow(() -> cursor.invalid("the value of 'next' in the previous response")));
     }
 }

@@ -95,8 +95,10 @@ class SignalResource {
     public Response signals(@Context UriInfo uri) {
         var params = new QueryParams(uri);
         var filter = new SignalQueries.Filter(params.status(), params.source(), params.key(), params.cursor());
-        return params.page("signals", limit -> signals.findNewest(filter, limit), last -> last.id()
-                .toString());
+        return params.page(
+                "signals",
+                limit -> signals.findNewest(filter, limit),
+                last -> last.id().toString());
     }
 
     @POST

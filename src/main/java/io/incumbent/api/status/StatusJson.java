@@ -33,10 +33,11 @@ public final class StatusJson {
 
     /** Describes the work of this instance, if it has any. */
     public static Optional<JsonObject> work(WorkMonitor work, boolean failingInGroup) {
-        return work.state().map(state -> new JsonObject()
-                .put("state", state.key())
-                .put("failureCount", work.failureCount())
-                .put("failing", failingInGroup));
+        return work.state()
+                .map(state -> new JsonObject()
+                        .put("state", state.key())
+                        .put("failureCount", work.failureCount())
+                        .put("failing", failingInGroup));
     }
 
     private static @Nullable Object toJsonValue(@Nullable Object value) {

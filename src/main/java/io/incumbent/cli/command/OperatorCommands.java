@@ -40,8 +40,11 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
     }
 
     private int pauseOrResume(OperatorAction action, String state) {
-        return execute(action, Optional.empty(), body(), result -> "Automatic failover %s. %s"
-                .formatted(state, leaderSummary(result)));
+        return execute(
+                action,
+                Optional.empty(),
+                body(),
+                result -> "Automatic failover %s. %s".formatted(state, leaderSummary(result)));
     }
 
     private int cordonOrUncordon(OperatorAction action) {

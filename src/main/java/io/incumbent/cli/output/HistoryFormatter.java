@@ -89,12 +89,11 @@ public final class HistoryFormatter {
 
     /** The host comes last, because a terminal may truncate the line. */
     public static String runResult(JsonNode run) {
-        var result =
-                switch (text(run, "outcome")) {
-                    case "exited" -> "exit code " + text(run, "exitCode");
-                    case "unknown" -> "unknown outcome";
-                    default -> outcome(run) + (run.hasNonNull("exitCode") ? " (" + text(run, "exitCode") + ")" : "");
-                };
+        var result = switch (text(run, "outcome")) {
+            case "exited" -> "exit code " + text(run, "exitCode");
+            case "unknown" -> "unknown outcome";
+            default -> outcome(run) + (run.hasNonNull("exitCode") ? " (" + text(run, "exitCode") + ")" : "");
+        };
         return result + leftovers(run) + " on " + text(run, "hostname");
     }
 

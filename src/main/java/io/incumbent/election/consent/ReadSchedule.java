@@ -59,15 +59,13 @@ record ReadSchedule(
     }
 
     private ReadSchedule afterBid(LeaseResponse response, long now) {
-        var expiry =
-                switch (response) {
-                    // Only a holder with a term record is a leader. Any other holder is still a candidate.
-                    case LeaseResponse.Rejected rejected
-                    when rejected.holder().record().isPresent() -> Deadline.after(rejected.remaining(), now);
-                    case LeaseResponse.Rejected _, LeaseResponse.Reserved _, LeaseResponse.Granted _ ->
-                        new Deadline(now);
-                    case LeaseResponse.Failed _ -> leaseExpiry;
-                };
+        var expiry = switch (response) {
+            // Only a holder with a term record is a leader. Any other holder is still a candidate.
+            case LeaseResponse.Rejected rejected
+            when rejected.holder().record().isPresent() -> Deadline.after(rejected.remaining(), now);
+            case LeaseResponse.Rejected _, LeaseResponse.Reserved _, LeaseResponse.Granted _ -> new Deadline(now);
+            case LeaseResponse.Failed _ -> leaseExpiry;
+        };
         boolean busy = response instanceof LeaseResponse.Granted || response instanceof LeaseResponse.Failed;
         return new ReadSchedule(expiry, busy, databaseFailing, notified, delayFrom);
     }

@@ -118,9 +118,11 @@ public final class RideThroughOutlook implements PollListener {
         if (!leader.renewals().lease().isGranted()) {
             return Optional.of("The leader cannot renew its lease in Redis.");
         }
-        return replicas.obstacle().map(Diagnosis::text).or(() -> members.get().instances().stream()
-                .flatMap(instance -> obstacleOf(instance).stream())
-                .findFirst());
+        return replicas.obstacle()
+                .map(Diagnosis::text)
+                .or(() -> members.get().instances().stream()
+                        .flatMap(instance -> obstacleOf(instance).stream())
+                        .findFirst());
     }
 
     private Optional<String> obstacleOf(String instance) {

@@ -116,8 +116,9 @@ public final class CommandHandler {
             if (command.expired()) {
                 reject(id, "the command expired before the leader received it", pollAgain);
             } else {
-                handover.stepDown(StepDownRequest.fromCommand(command), reply -> reply.failure()
-                        .ifPresentOrElse(reason -> reject(id, reason, pollAgain), pollAgain));
+                handover.stepDown(
+                        StepDownRequest.fromCommand(command),
+                        reply -> reply.failure().ifPresentOrElse(reason -> reject(id, reason, pollAgain), pollAgain));
             }
         }
     }

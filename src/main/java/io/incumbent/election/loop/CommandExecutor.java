@@ -143,8 +143,11 @@ public final class CommandExecutor implements Consumer<Command> {
             inbox.accept(new Event.TermResponded(bid, sentAt, new TermResponse.Failed()));
             return;
         }
-        submitTermCall(bid, sentAt, deadline.remaining(sentAt), () -> stores.terms()
-                .claim(bid, command.highestTerm(), command.continuity()));
+        submitTermCall(
+                bid,
+                sentAt,
+                deadline.remaining(sentAt),
+                () -> stores.terms().claim(bid, command.highestTerm(), command.continuity()));
     }
 
     private void submitTermCall(Bid bid, long sentAt, Duration timeout, Callable<TermResponse> call) {

@@ -61,8 +61,10 @@ public final class TermConfirmation {
             query = new Query(expected, Deadline.after(MIN_INTERVAL, now), new CompletableFuture<>());
             lastQuery = query;
         }
-        stores.submit(CallKind.READ_BACK, stores.terms()::readBack, response -> query.confirmed()
-                .complete(checkResponse(expected, response)));
+        stores.submit(
+                CallKind.READ_BACK,
+                stores.terms()::readBack,
+                response -> query.confirmed().complete(checkResponse(expected, response)));
         return query.confirmed();
     }
 

@@ -97,12 +97,10 @@ public final class LeadershipLog implements TransitionListener {
                 .with("heartbeatMs", timing.renewInterval().toMillis())
                 .with("marginMs", timing.margin().toMillis());
         var databaseOutage = timing.ridesThroughDatabaseOutage() ? "RIDE_THROUGH" : "STEP_DOWN";
-        var withStore =
-                switch (leaseStore) {
-                    case REDIS ->
-                        message.with("redisOutage", timing.redisOutage()).with("databaseOutage", databaseOutage);
-                    case POSTGRESQL -> message.with("leaseStore", "postgresql");
-                };
+        var withStore = switch (leaseStore) {
+            case REDIS -> message.with("redisOutage", timing.redisOutage()).with("databaseOutage", databaseOutage);
+            case POSTGRESQL -> message.with("leaseStore", "postgresql");
+        };
         LOG.info(
                 withStore.with("worstCaseFailoverMs", timing.worstCaseFailover().toMillis()));
     }
@@ -165,12 +163,11 @@ public final class LeadershipLog implements TransitionListener {
     }
 
     private void recordLost(LeaderRecord record, Role after, long now) {
-        var reason =
-                switch (after) {
-                    case SteppingDown steppingDown -> steppingDown.reason().key();
-                    case Leader _ -> REASON_TRUST_EXPIRED;
-                    case Role.Standby _, Role.Candidate _, Role.Stopped _ -> REASON_LEFT_ELECTION;
-                };
+        var reason = switch (after) {
+            case SteppingDown steppingDown -> steppingDown.reason().key();
+            case Leader _ -> REASON_TRUST_EXPIRED;
+            case Role.Standby _, Role.Candidate _, Role.Stopped _ -> REASON_LEFT_ELECTION;
+        };
         countChange("lost", reason, 1);
         LOG.log(
                 lostLevel,

@@ -82,9 +82,10 @@ public final class LeadershipStore implements TermStore {
                 identity, instanceTable, eligibility.work(), timing, leaseStore, claimTimeout, new SecureRandom());
         this.failureTable = new FailureTable(identity, eligibility.backoff());
         this.gapTable = new GapTable(identity);
-        this.pollQuery = new PollQuery(identity, timing.ridesThroughDatabaseOutage(), () -> eligibility
-                .current()
-                .storeError());
+        this.pollQuery = new PollQuery(
+                identity,
+                timing.ridesThroughDatabaseOutage(),
+                () -> eligibility.current().storeError());
         this.readBackConnection = new ReadBackConnection(connections.fresh(), ticker);
     }
 

@@ -17,15 +17,13 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
         if (!(step.role() instanceof Leader leader)) {
             return step;
         }
-        var next =
-                switch (event) {
-                    case Event.TermResponded(var bid, var _, TermResponse.Inherited response)
-                    when bid.equals(leader.bid()) && leader.renewals().term().isPending() ->
-                        onInherited(leader, response, now);
-                    case Event.LeaseResponded(var bid, var sentAt, LeaseResponse.Granted granted)
-                    when bid.equals(leader.bid()) -> onLeaseGranted(leader, granted.witness(), sentAt, now);
-                    case Event _ -> Step.to(leader);
-                };
+        var next = switch (event) {
+            case Event.TermResponded(var bid, var _, TermResponse.Inherited response)
+            when bid.equals(leader.bid()) && leader.renewals().term().isPending() -> onInherited(leader, response, now);
+            case Event.LeaseResponded(var bid, var sentAt, LeaseResponse.Granted granted)
+            when bid.equals(leader.bid()) -> onLeaseGranted(leader, granted.witness(), sentAt, now);
+            case Event _ -> Step.to(leader);
+        };
         return step.followedBy(next);
     }
 

@@ -56,14 +56,13 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
             Optional<String> successor,
             int failedVerifications,
             long now) {
-        var phase =
-                switch (role) {
-                    case Leader _ -> StepDownPhase.DRAINING;
-                    case Bidding _ -> StepDownPhase.RELEASING_LEASE;
-                    case Claiming _, Verifying _ -> StepDownPhase.RELEASING_TERM;
-                    case Standby _, SteppingDown _, Stopped _ ->
-                        throw new IllegalStateException("this role has no lease or term to release: " + role);
-                };
+        var phase = switch (role) {
+            case Leader _ -> StepDownPhase.DRAINING;
+            case Bidding _ -> StepDownPhase.RELEASING_LEASE;
+            case Claiming _, Verifying _ -> StepDownPhase.RELEASING_TERM;
+            case Standby _, SteppingDown _, Stopped _ ->
+                throw new IllegalStateException("this role has no lease or term to release: " + role);
+        };
         // The deadline is a placeholder, which enter() replaces.
         var initial = new SteppingDown(
                 role.bid(), reason, phase, new Deadline(now), stopping, successor, failedVerifications);

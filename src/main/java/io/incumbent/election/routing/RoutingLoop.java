@@ -61,9 +61,10 @@ final class RoutingLoop {
     private final Loop loop;
     private final Ticker ticker;
     private final Duration interval;
-    private final Backoff backoff =
-            new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2), () -> ThreadLocalRandom.current()
-                    .nextLong());
+    private final Backoff backoff = new Backoff(
+            Duration.ofMillis(100),
+            Duration.ofSeconds(2),
+            () -> ThreadLocalRandom.current().nextLong());
     private final OutageLog outageLog = new OutageLog(
             Log.of(RoutingLoop.class),
             error -> ((ApiException) error).kind(),

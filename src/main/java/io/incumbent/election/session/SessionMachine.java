@@ -31,18 +31,17 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
 
     /** Returns when the next {@link SessionEvent.Tick} is due, or empty if none is needed. */
     Optional<Deadline> wakeAt(SessionState state, Optional<Held> held) {
-        var grantDeadline =
-                switch (state.grant()) {
-                    // During a failback, the stop timeout is waived and the session's deadline keeps being extended. A
-                    // tick is still due at the stop timeout, to report the work as overdue.
-                    case Grant.Active active
-                    when state.stopLimit() == SessionState.StopLimit.WAIVED ->
-                        active.stopTimeoutAt().map(active.deadline()::earlier);
-                    case Grant.Active active -> Optional.of(active.deadline());
-                    case Grant.Spent spent ->
-                        held.filter(it -> it.term().equals(spent.term())).map(_ -> spent.endAt());
-                    case Grant.None _, Grant.Paused _ -> Optional.<Deadline>empty();
-                };
+        var grantDeadline = switch (state.grant()) {
+            // During a failback, the stop timeout is waived and the session's deadline keeps being extended. A
+            // tick is still due at the stop timeout, to report the work as overdue.
+            case Grant.Active active
+            when state.stopLimit() == SessionState.StopLimit.WAIVED ->
+                active.stopTimeoutAt().map(active.deadline()::earlier);
+            case Grant.Active active -> Optional.of(active.deadline());
+            case Grant.Spent spent ->
+                held.filter(it -> it.term().equals(spent.term())).map(_ -> spent.endAt());
+            case Grant.None _, Grant.Paused _ -> Optional.<Deadline>empty();
+        };
         var sessionDeadlines = state.sessions().values().stream().map(SessionState.Session::readyUntil);
         return Stream.concat(Stream.of(grantDeadline, state.restartAt()), sessionDeadlines)
                 .flatMap(Optional::stream)

@@ -124,22 +124,21 @@ final class Outages {
         // An expired term suggests a crash, unless the holder still runs or something else kept it from renewing.
         boolean mayBeRunning =
                 holderIsRunning || blocker.filter(Blocker::preventsRenewal).isPresent();
-        var loss =
-                switch (lossReason) {
-                    case EXPIRED -> mayBeRunning ? "could not renew its lease" : "crashed or lost connectivity";
-                    case "crashed" -> "crashed";
-                    case "shutdown" -> "shut down";
-                    case "stepped_down" -> "stepped down";
-                    case "failback" -> "handed over to an instance of higher priority";
-                    case "exited" -> "stepped down because its program exited";
-                    case "failed" -> "stepped down because its work failed";
-                    case "detached" -> "stepped down because its application session ended";
-                    case "unhealthy" -> "stepped down because its application was unhealthy";
-                    case "superseded" -> "was superseded by a higher term";
-                    case "unverified" -> "could not verify its term";
-                    case "split_brain" -> "lost leadership because the stores disagreed";
-                    default -> "lost leadership (" + lossReason.replace('_', ' ') + ")";
-                };
+        var loss = switch (lossReason) {
+            case EXPIRED -> mayBeRunning ? "could not renew its lease" : "crashed or lost connectivity";
+            case "crashed" -> "crashed";
+            case "shutdown" -> "shut down";
+            case "stepped_down" -> "stepped down";
+            case "failback" -> "handed over to an instance of higher priority";
+            case "exited" -> "stepped down because its program exited";
+            case "failed" -> "stepped down because its work failed";
+            case "detached" -> "stepped down because its application session ended";
+            case "unhealthy" -> "stepped down because its application was unhealthy";
+            case "superseded" -> "was superseded by a higher term";
+            case "unverified" -> "could not verify its term";
+            case "split_brain" -> "lost leadership because the stores disagreed";
+            default -> "lost leadership (" + lossReason.replace('_', ' ') + ")";
+        };
         return InstanceStatus.shortName(instance) + " " + loss
                 + blocker.map(condition -> ", and " + condition.describe(ongoing))
                         .orElse("");

@@ -182,9 +182,15 @@ public final class ApiServer {
         // could miss the first bytes of the response.
         var pendingResponse = httpClient()
                 .request(request)
-                .compose(httpRequest -> httpRequest.send(Buffer.buffer(body)).compose(response -> response.body()
-                        .map(bytes -> new Response(
-                                verb, resource, response.statusCode(), bytes.toString(UTF_8), retryAfter(response)))));
+                .compose(httpRequest -> httpRequest
+                        .send(Buffer.buffer(body))
+                        .compose(response -> response.body()
+                                .map(bytes -> new Response(
+                                        verb,
+                                        resource,
+                                        response.statusCode(),
+                                        bytes.toString(UTF_8),
+                                        retryAfter(response)))));
         try {
             var result = pendingResponse
                     .toCompletionStage()

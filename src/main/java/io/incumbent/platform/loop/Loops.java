@@ -25,9 +25,10 @@ public class Loops {
     /** The exit code for an internal error, from {@code sysexits.h}. */
     private static final int EX_SOFTWARE = 70;
 
-    private static final Backoff DEFAULT_BACKOFF =
-            new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2), () -> ThreadLocalRandom.current()
-                    .nextLong());
+    private static final Backoff DEFAULT_BACKOFF = new Backoff(
+            Duration.ofMillis(20),
+            Duration.ofSeconds(2),
+            () -> ThreadLocalRandom.current().nextLong());
 
     private final Ticker ticker;
     private final MeterRegistry meters;

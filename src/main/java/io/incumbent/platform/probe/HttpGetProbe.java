@@ -77,8 +77,9 @@ final class HttpGetProbe implements Probe {
     }
 
     static Optional<URI> parseUrl(String text) {
-        var escaped = UNESCAPED.matcher(text).replaceAll(match -> "%%%02X"
-                .formatted((int) match.group().charAt(0)));
+        var escaped = UNESCAPED
+                .matcher(text)
+                .replaceAll(match -> "%%%02X".formatted((int) match.group().charAt(0)));
         try {
             return Optional.of(new URI(escaped));
         } catch (URISyntaxException _) {

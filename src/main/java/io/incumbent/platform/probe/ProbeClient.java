@@ -1,6 +1,5 @@
 package io.incumbent.platform.probe;
 
-import java.util.Objects;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
@@ -22,6 +21,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -99,13 +99,15 @@ final class ProbeClient {
 
         /** Sends a GET request, and returns the response as soon as its headers have arrived. */
         Future<HttpClientResponse> get(URI url, MultiMap headers) {
-            return onAnyAddress(ServerAddress.of(url).orElseThrow(), server -> http.request(new RequestOptions()
-                            .setMethod(HttpMethod.GET)
-                            .setAbsoluteURI(url.toASCIIString())
-                            .setTimeout(timeout.toMillis())
-                            .setHeaders(headers)
-                            .setServer(server))
-                    .compose(this::send));
+            return onAnyAddress(
+                    ServerAddress.of(url).orElseThrow(),
+                    server -> http.request(new RequestOptions()
+                                    .setMethod(HttpMethod.GET)
+                                    .setAbsoluteURI(url.toASCIIString())
+                                    .setTimeout(timeout.toMillis())
+                                    .setHeaders(headers)
+                                    .setServer(server))
+                            .compose(this::send));
         }
 
         private Future<HttpClientResponse> send(HttpClientRequest request) {

@@ -53,9 +53,10 @@ public record RegistryTls(VertxCertificateHolder configuration, Vertx vertx) {
             store.jks().ifPresent(jks -> files.add(jks.path()));
         });
         config.keyStore().ifPresent(store -> {
-            store.pem().ifPresent(pem -> pem.keyCerts()
-                    .values()
-                    .forEach(pair -> Collections.addAll(files, pair.cert(), pair.key())));
+            store.pem()
+                    .ifPresent(pem -> pem.keyCerts()
+                            .values()
+                            .forEach(pair -> Collections.addAll(files, pair.cert(), pair.key())));
             store.p12().ifPresent(p12 -> files.add(p12.path()));
             store.jks().ifPresent(jks -> files.add(jks.path()));
         });

@@ -78,16 +78,14 @@ public record JobReport(int exitCode, String message, boolean routine) {
     }
 
     private static String describe(RunDecision.SkipReason reason, RecordedRun run) {
-        var template =
-                switch (reason) {
-                    case DUPLICATE -> "it already started %s";
-                    case DIFFERENT_COMMAND ->
-                        "a different command started in the same group and window, %s. Give each job its own --group.";
-                    case INTERRUPTED -> "it already started %s, and was interrupted";
-                    case OUTCOME_UNKNOWN -> "it already started %s, and the outcome of that run is unknown";
-                    case STILL_RUNNING ->
-                        "the run that started %s is still running. To stop a job that hangs, set --timeout.";
-                };
+        var template = switch (reason) {
+            case DUPLICATE -> "it already started %s";
+            case DIFFERENT_COMMAND ->
+                "a different command started in the same group and window, %s. Give each job its own --group.";
+            case INTERRUPTED -> "it already started %s, and was interrupted";
+            case OUTCOME_UNKNOWN -> "it already started %s, and the outcome of that run is unknown";
+            case STILL_RUNNING -> "the run that started %s is still running. To stop a job that hangs, set --timeout.";
+        };
         return template.formatted(where(run));
     }
 

@@ -53,35 +53,25 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
     public Step step(ProgramState state, ProgramEvent event, long now) {
         var phase = state.phase();
         var goal = state.goal().after(event);
-        var transition =
-                switch (event) {
-                    case ProgramEvent.Unhealthy _ -> onUnhealthy(phase, now);
-                    case ProgramEvent.StoppedUnhealthy stopped -> onStoppedUnhealthy(phase, stopped, now);
-                    case ProgramEvent.NoSuccessor(boolean canElect) ->
-                        phase instanceof Failed failed && goal == Goal.RUN
-                                ? onNoSuccessor(failed, canElect, now)
-                                : to(phase);
-                    case ProgramEvent.LoginTested(boolean passed) ->
-                        phase instanceof Failed failed && failed.testsLogin()
-                                ? onLoginTested(failed, goal, passed)
-                                : to(phase);
-                    case ProgramEvent.OfferEnded(var term) ->
-                        to(
-                                phase instanceof Offering(var otherwise)
-                                                && otherwise.term().equals(term)
-                                        ? otherwise
-                                        : phase);
-                    case Observed observed -> onObserved(phase, goal, observed, now);
-                    case FailuresCounted(var term, var failures) ->
-                        phase instanceof ReadingHistory reading
-                                        && reading.term().equals(term)
-                                ? startAfterBackoff(term, failures, now)
-                                : to(phase);
-                    case Exited exited -> phase instanceof Active active ? onExited(active, exited, now) : to(phase);
-                    case Requested _ -> to(phase); // The next Observed event acts on the new goal.
-                    case ProgramEvent.RunsChecked _, ProgramEvent.CheckFailed _, ProgramEvent.ResultRecorded _ ->
-                        to(phase); // These occur only for a job.
-                };
+        var transition = switch (event) {
+            case ProgramEvent.Unhealthy _ -> onUnhealthy(phase, now);
+            case ProgramEvent.StoppedUnhealthy stopped -> onStoppedUnhealthy(phase, stopped, now);
+            case ProgramEvent.NoSuccessor(boolean canElect) ->
+                phase instanceof Failed failed && goal == Goal.RUN ? onNoSuccessor(failed, canElect, now) : to(phase);
+            case ProgramEvent.LoginTested(boolean passed) ->
+                phase instanceof Failed failed && failed.testsLogin() ? onLoginTested(failed, goal, passed) : to(phase);
+            case ProgramEvent.OfferEnded(var term) ->
+                to(phase instanceof Offering(var otherwise) && otherwise.term().equals(term) ? otherwise : phase);
+            case Observed observed -> onObserved(phase, goal, observed, now);
+            case FailuresCounted(var term, var failures) ->
+                phase instanceof ReadingHistory reading && reading.term().equals(term)
+                        ? startAfterBackoff(term, failures, now)
+                        : to(phase);
+            case Exited exited -> phase instanceof Active active ? onExited(active, exited, now) : to(phase);
+            case Requested _ -> to(phase); // The next Observed event acts on the new goal.
+            case ProgramEvent.RunsChecked _, ProgramEvent.CheckFailed _, ProgramEvent.ResultRecorded _ ->
+                to(phase); // These occur only for a job.
+        };
         return new Step(new ProgramState(transition.phase(), goal), transition.commands());
     }
 

@@ -88,8 +88,9 @@ public final class StandardInput {
     boolean hasProducer() {
         var pipe = linkOf("self", STDIN_FILENO).filter(link -> open && link.startsWith("pipe:"));
         return pipe.isPresent()
-                && ProcessHandle.allProcesses().anyMatch(process -> linkOf(Long.toString(process.pid()), STDOUT_FILENO)
-                        .equals(pipe));
+                && ProcessHandle.allProcesses()
+                        .anyMatch(process -> linkOf(Long.toString(process.pid()), STDOUT_FILENO)
+                                .equals(pipe));
     }
 
     private static Optional<String> linkOf(String process, int descriptor) {

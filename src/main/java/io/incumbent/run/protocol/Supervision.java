@@ -72,14 +72,13 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
      * cannot delay them.
      */
     public Step step(State state, Event event, long now) {
-        var step =
-                switch (state) {
-                    case Idle _, AwaitingDeadline _ -> beforeStart(state, event, now);
-                    case Running running -> whileRunning(running, event, now);
-                    case Terminating terminating -> whileTerminating(terminating, event, now);
-                    case Killing killing -> whileKilling(killing, event);
-                    case Exited _ -> Step.to(state);
-                };
+        var step = switch (state) {
+            case Idle _, AwaitingDeadline _ -> beforeStart(state, event, now);
+            case Running running -> whileRunning(running, event, now);
+            case Terminating terminating -> whileTerminating(terminating, event, now);
+            case Killing killing -> whileKilling(killing, event);
+            case Exited _ -> Step.to(state);
+        };
         for (int i = 0; i < MAX_TIMEOUTS_PER_STEP && now >= step.state().wakeAt(); i++) {
             step = step.then(onTimeout(step.state(), now));
         }
@@ -275,15 +274,14 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
     }
 
     private static int exitCodeOf(Program program) {
-        int exitCode =
-                switch (program) {
-                    case Finished(var code) -> code;
-                    case Lingering lingering -> lingering.exitCode();
-                    case Daemon(var code) -> code;
-                    case Detaching detaching -> detaching.exitCode();
-                    // The kernel did not report the exit of the main process, so do not claim that it succeeded.
-                    case Spawning _, Foreground _ -> EXIT_REMAPPED;
-                };
+        int exitCode = switch (program) {
+            case Finished(var code) -> code;
+            case Lingering lingering -> lingering.exitCode();
+            case Daemon(var code) -> code;
+            case Detaching detaching -> detaching.exitCode();
+            // The kernel did not report the exit of the main process, so do not claim that it succeeded.
+            case Spawning _, Foreground _ -> EXIT_REMAPPED;
+        };
         return exitCode == EXIT_DEADLINE_EXPIRED ? EXIT_REMAPPED : exitCode;
     }
 

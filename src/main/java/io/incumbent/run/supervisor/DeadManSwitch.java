@@ -1,6 +1,5 @@
 package io.incumbent.run.supervisor;
 
-import java.util.Objects;
 import io.incumbent.platform.os.KillPipe;
 import io.incumbent.platform.os.OpenFileLimit;
 import io.incumbent.platform.os.Processes;
@@ -8,6 +7,7 @@ import io.incumbent.platform.os.SystemCallException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**

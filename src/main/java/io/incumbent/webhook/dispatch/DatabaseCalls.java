@@ -10,9 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 final class DatabaseCalls {
 
     /** The backoff after a failed database call. */
-    static final Backoff BACKOFF =
-            new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2), () -> ThreadLocalRandom.current()
-                    .nextLong());
+    static final Backoff BACKOFF = new Backoff(
+            Duration.ofMillis(50),
+            Duration.ofSeconds(2),
+            () -> ThreadLocalRandom.current().nextLong());
 
     private DatabaseCalls() {}
 

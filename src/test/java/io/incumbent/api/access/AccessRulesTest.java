@@ -248,13 +248,15 @@ class AccessRulesTest {
         newKey.setAlgorithm(AlgorithmIdentifiers.RSA_PSS_USING_SHA256);
         var file = Files.writeString(directory.resolve("keys"), new JsonWebKeySet(oldKey).toJson());
         var access = configureWithSigningKeys(file.toString());
-        Awaitility.await("the key is loaded").until(() -> !access.permissions(signJwt(oldKey, "x", "incumbent", 5))
-                .isEmpty());
+        Awaitility.await("the key is loaded")
+                .until(() -> !access.permissions(signJwt(oldKey, "x", "incumbent", 5))
+                        .isEmpty());
 
         Files.writeString(file, new JsonWebKeySet(oldKey, newKey).toJson());
 
-        Awaitility.await("the new key is read").until(() -> !access.permissions(signJwt(newKey, "x", "incumbent", 5))
-                .isEmpty());
+        Awaitility.await("the new key is read")
+                .until(() -> !access.permissions(signJwt(newKey, "x", "incumbent", 5))
+                        .isEmpty());
         assertThat(access.permissions(signJwt(oldKey, "x", "incumbent", 5))).isNotEmpty();
     }
 
@@ -271,8 +273,9 @@ class AccessRulesTest {
                         "incumbent.access.audience", "incumbent",
                         "incumbent.access.viewers", "group:everybody",
                         "incumbent.access.operators", "group:sre,user:alice,user:everybody"));
-        Awaitility.await("the key is loaded").until(() -> access.permissions(signJwt(key, "alice", "incumbent", 5))
-                .contains(OPERATE));
+        Awaitility.await("the key is loaded")
+                .until(() -> access.permissions(signJwt(key, "alice", "incumbent", 5))
+                        .contains(OPERATE));
 
         for (var subject : List.of("sre", "group:sre", "user:alice")) {
             assertThat(access.permissions(signJwt(key, subject, "incumbent", 5)))
@@ -309,8 +312,9 @@ class AccessRulesTest {
 
             Files.writeString(ca, Files.readString(CertificateFiles.file("here.crt")));
 
-            Awaitility.await("the keys are loaded").until(() -> !access.permissions(signJwt(key, "x", "incumbent", 5))
-                    .isEmpty());
+            Awaitility.await("the keys are loaded")
+                    .until(() -> !access.permissions(signJwt(key, "x", "incumbent", 5))
+                            .isEmpty());
         } finally {
             server.stop(0);
         }
@@ -399,8 +403,9 @@ class AccessRulesTest {
 
         private SecurityIdentity authenticate(List<String> authorization) {
             return identities
-                    .authenticate(new BearerRequest(authorization), task -> Uni.createFrom()
-                            .item(task))
+                    .authenticate(
+                            new BearerRequest(authorization),
+                            task -> Uni.createFrom().item(task))
                     .await()
                     .indefinitely();
         }

@@ -30,9 +30,10 @@ class JwtPrincipalsTest {
             assertThat(JwtPrincipals.parse("key", List.of("on-call", "user:alice")))
                     .containsExactlyInAnyOrder("user:on-call", "group:on-call", "user:alice");
 
-            assertThat(log.lines()).anySatisfy(line -> assertThat(line)
-                    .contains("entries=on-call", "group:<name>")
-                    .doesNotContain("alice"));
+            assertThat(log.lines())
+                    .anySatisfy(line -> assertThat(line)
+                            .contains("entries=on-call", "group:<name>")
+                            .doesNotContain("alice"));
         }
     }
 

@@ -56,8 +56,9 @@ class OperatorServiceTest {
 
         assertThat(stepDown(onlyInstance, Optional.empty())).isInstanceOf(Outcome.Rejected.class);
         assertThat(stepDown(onlyInstance, Optional.of(999L)))
-                .isInstanceOfSatisfying(Outcome.Rejected.class, rejected -> assertThat(rejected.toString())
-                        .contains("no-such-term", "999"));
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        rejected -> assertThat(rejected.toString()).contains("no-such-term", "999"));
         assertThat(onlyInstance.term()).contains(term);
     }
 
@@ -135,9 +136,10 @@ class OperatorServiceTest {
                     fenced,
                     "SELECT pg_advisory_lock_shared(hashtextextended('default', 'leadership'::regclass::oid::bigint))");
             var original = supplyAsync(() -> stepDown(leader, term), Thread::startVirtualThread);
-            await("the term is released").until(() -> LeadershipStoreFixture.rows(
-                            testBed.url(), "SELECT term FROM leadership WHERE released_at IS NULL")
-                    .isEmpty());
+            await("the term is released")
+                    .until(() -> LeadershipStoreFixture.rows(
+                                    testBed.url(), "SELECT term FROM leadership WHERE released_at IS NULL")
+                            .isEmpty());
             // The request reports its latest poll, and reads the clock between two polls.
             long reads = clockReads.get();
             await("the request has seen the release").until(() -> clockReads.get() >= reads + 2);
@@ -162,11 +164,12 @@ class OperatorServiceTest {
         var result = supplyAsync(() -> stepDown(leader, Optional.empty()), Thread::startVirtualThread);
         drainStarted.await();
 
-        await("the connection is terminated").until(() -> LeadershipStoreFixture.rows(
-                        testBed.url(),
-                        "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity"
-                                + " WHERE datname = current_database() AND query LIKE 'SELECT refused%'")
-                .contains("t"));
+        await("the connection is terminated")
+                .until(() -> LeadershipStoreFixture.rows(
+                                testBed.url(),
+                                "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity"
+                                        + " WHERE datname = current_database() AND query LIKE 'SELECT refused%'")
+                        .contains("t"));
         drainAllowed.countDown();
 
         assertThat(result.join()).isInstanceOf(Outcome.Done.class);
@@ -220,8 +223,9 @@ class OperatorServiceTest {
                 OperatorAction.CORDON, Optional.of(olderInstance.identity().instance()), Optional.empty(), "somebody");
 
         assertThat(operatorService(leader).cordonOrUncordon(command))
-                .isInstanceOfSatisfying(Outcome.Rejected.class, rejected -> assertThat(rejected.detail())
-                        .contains("runs an older release"));
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        rejected -> assertThat(rejected.detail()).contains("runs an older release"));
     }
 
     private static void blockDrain(TestCoordinator leader, CountDownLatch drainStarted, CountDownLatch drainAllowed) {
@@ -244,9 +248,10 @@ class OperatorServiceTest {
     private TestCoordinator startCluster(int count) {
         testBed.start(count);
         var leader = testBed.awaitLeader();
-        await("the other instances are standbys").until(() -> LeadershipStoreFixture.rows(
-                        testBed.url(), "SELECT count(*) FROM instances WHERE may_take_over")
-                .equals(List.of(Integer.toString(count - 1))));
+        await("the other instances are standbys")
+                .until(() -> LeadershipStoreFixture.rows(
+                                testBed.url(), "SELECT count(*) FROM instances WHERE may_take_over")
+                        .equals(List.of(Integer.toString(count - 1))));
         return leader;
     }
 

@@ -62,9 +62,10 @@ final class CliReference {
     /** Returns the options that several commands have, each with the names of those commands. */
     private static Map<Option, List<String>> sharedOptions(Map<String, CommandLine> commands) {
         var users = new LinkedHashMap<Option, List<String>>();
-        commands.forEach((name, command) -> command.getCommandSpec().options().forEach(option -> users.computeIfAbsent(
-                        Option.of(option), _ -> new ArrayList<>())
-                .add(name)));
+        commands.forEach((name, command) -> command.getCommandSpec()
+                .options()
+                .forEach(option -> users.computeIfAbsent(Option.of(option), _ -> new ArrayList<>())
+                        .add(name)));
         users.values().removeIf(names -> names.size() == 1);
         return users;
     }

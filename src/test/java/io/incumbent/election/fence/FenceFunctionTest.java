@@ -227,8 +227,10 @@ class FenceFunctionTest {
     }
 
     private static void assertTimesOut(ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
-                .isEqualTo(hasTransactionTimeout() ? "25P04" : "25P03"));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        e -> assertThat(e.getSQLState()).isEqualTo(hasTransactionTimeout() ? "25P04" : "25P03"));
     }
 
     /** Sets the fence timeout with the statement that docs/concepts/fencing.md recommends. */

@@ -66,8 +66,8 @@ class FenceTest {
     void setUp() throws SQLException {
         store.clear();
         store.execute("TRUNCATE effect");
-        pool = AgroalDataSource.from(
-                new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(poolConfig -> poolConfig
+        pool = AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                .connectionPoolConfiguration(poolConfig -> poolConfig
                         .maxSize(4)
                         .connectionFactoryConfiguration(
                                 factory -> factory.jdbcUrl(store.url).principal(new NamePrincipal("postgres")))));
@@ -272,8 +272,9 @@ class FenceTest {
         var result = fence.run(bid, term, (connection, currentTerm) -> b.claim(1));
 
         assertThat(result)
-                .isInstanceOfSatisfying(FencedResult.Committed.class, committed -> assertThat(committed.value())
-                        .isInstanceOf(TermResponse.Rejected.class));
+                .isInstanceOfSatisfying(
+                        FencedResult.Committed.class,
+                        committed -> assertThat(committed.value()).isInstanceOf(TermResponse.Rejected.class));
     }
 
     @Test

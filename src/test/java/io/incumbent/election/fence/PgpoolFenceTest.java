@@ -98,11 +98,13 @@ class PgpoolFenceTest {
                     _ -> row -> row.getString(1));
 
             assertThat(servers.runFenced(url, (_, _) -> isClaimBlocked()))
-                    .isInstanceOfSatisfying(FencedResult.Committed.class, result -> assertThat(result.value())
-                            .isEqualTo(true));
+                    .isInstanceOfSatisfying(
+                            FencedResult.Committed.class,
+                            result -> assertThat(result.value()).isEqualTo(true));
             assertThat(servers.runFenced(url, showLimit))
-                    .isInstanceOfSatisfying(FencedResult.Committed.class, result -> assertThat(result.value())
-                            .isEqualTo(List.of("1min")));
+                    .isInstanceOfSatisfying(
+                            FencedResult.Committed.class,
+                            result -> assertThat(result.value()).isEqualTo(List.of("1min")));
         }
     }
 

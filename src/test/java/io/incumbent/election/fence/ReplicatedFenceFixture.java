@@ -45,8 +45,8 @@ final class ReplicatedFenceFixture implements AutoCloseable {
 
     /** Runs the work in Incumbent's own fence, on a connection to the given URL. */
     <T> FencedResult<T> runFenced(String url, FencedWork<T> work) throws SQLException {
-        try (var dataSource = AgroalDataSource.from(
-                new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(pool -> pool.maxSize(1)
+        try (var dataSource = AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                .connectionPoolConfiguration(pool -> pool.maxSize(1)
                         .connectionFactoryConfiguration(
                                 factory -> factory.jdbcUrl(url).principal(new NamePrincipal(PostgresServer.USER)))))) {
             var meters = new SimpleMeterRegistry();

@@ -106,9 +106,10 @@ class ClaimRaceTest {
             release.setAutoCommit(false);
             statement.execute("SELECT FROM leadership FOR UPDATE");
             var claim = supplyAsync(() -> store.instance("b").claimOrFail(1), Thread::startVirtualThread);
-            await("the claim waits for the row lock").until(() -> !store.rows("SELECT 1 FROM pg_stat_activity"
-                            + " WHERE datname = current_database() AND wait_event_type = 'Lock'")
-                    .isEmpty());
+            await("the claim waits for the row lock")
+                    .until(() -> !store.rows("SELECT 1 FROM pg_stat_activity"
+                                    + " WHERE datname = current_database() AND wait_event_type = 'Lock'")
+                            .isEmpty());
 
             statement.execute("UPDATE leadership SET released_at = clock_timestamp()");
             statement.execute("UPDATE leadership_history SET lost_at = clock_timestamp(), lost_reason = 'shutdown'");

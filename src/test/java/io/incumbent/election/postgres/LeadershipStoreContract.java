@@ -54,8 +54,9 @@ public interface LeadershipStoreContract {
                     .isLessThanOrEqualTo(store.ttl().dividedBy(2));
         });
         assertThat(store.renew(THEIR_BID, record.term()))
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.holder())
-                        .contains(record));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.holder()).contains(record));
     }
 
     @Test
@@ -151,8 +152,9 @@ public interface LeadershipStoreContract {
         var successor = claimExpectingGrant(store, THEIR_BID, 0);
 
         assertThat(store.renew(OUR_BID, oldRecord.term()))
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.holder())
-                        .contains(successor));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.holder()).contains(successor));
         assertThat(store.readBack()).isEqualTo(new Observed(Optional.of(successor)));
     }
 
@@ -163,8 +165,9 @@ public interface LeadershipStoreContract {
         var record = claimExpectingGrant(store, OUR_BID, 0);
 
         assertThat(store.renew(OUR_BID, new Term(2)))
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.holder())
-                        .contains(record));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.holder()).contains(record));
     }
 
     @Test
@@ -269,9 +272,11 @@ public interface LeadershipStoreContract {
         store.release(OUR_BID, Optional.of(THEIR_BID.instance()));
 
         assertThat(store.claim(OUR_NEXT_BID, Term.NONE))
-                .isInstanceOfSatisfying(Reserved.class, reserved -> assertThat(reserved.remaining())
-                        .isPositive()
-                        .isLessThanOrEqualTo(Duration.ofSeconds(2)));
+                .isInstanceOfSatisfying(
+                        Reserved.class,
+                        reserved -> assertThat(reserved.remaining())
+                                .isPositive()
+                                .isLessThanOrEqualTo(Duration.ofSeconds(2)));
         assertThat(store.renew(OUR_BID, record.term())).isEqualTo(REJECTED_WITHOUT_HOLDER);
         assertThat(store.readBack()).isEqualTo(new Observed(Optional.empty()));
         assertThat(claimExpectingGrant(store, THEIR_BID, 0).term()).isEqualTo(new Term(2));

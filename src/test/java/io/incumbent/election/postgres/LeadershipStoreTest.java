@@ -134,9 +134,10 @@ class LeadershipStoreTest {
         assertFails(store::readBack);
         server.resume();
 
-        await().ignoreExceptions().untilAsserted(() -> assertThat(
-                        onVirtualThread(() -> store.renew(BID, term, Optional.empty(), Continuity.NONE)))
-                .isEqualTo(granted));
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                onVirtualThread(() -> store.renew(BID, term, Optional.empty(), Continuity.NONE)))
+                        .isEqualTo(granted));
         assertThat(onVirtualThread(() -> backendPid(coordinationPool))).isNotEqualTo(originalPid);
     }
 
@@ -162,8 +163,9 @@ class LeadershipStoreTest {
         assertFails(() -> store.renew(BID, granted.record().term(), Optional.empty(), Continuity.NONE));
         server.startAgain();
 
-        await().ignoreExceptions().untilAsserted(() -> assertThat(onVirtualThread(store::readBack))
-                .isInstanceOf(VerifyResponse.Observed.class));
+        await().ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(onVirtualThread(store::readBack)).isInstanceOf(VerifyResponse.Observed.class));
         assertThat(onVirtualThread(() -> store.renew(BID, granted.record().term(), Optional.empty(), Continuity.NONE)))
                 .isNotNull();
     }

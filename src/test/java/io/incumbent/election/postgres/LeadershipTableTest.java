@@ -103,14 +103,16 @@ class LeadershipTableTest {
     void newTermExceedsHighestTermInEitherStore() {
         a.claimOrFail(1);
         a.release(1, EndReason.STEPPED_DOWN);
-        assertThat(b.claim(1, new Term(41))).isInstanceOfSatisfying(Granted.class, granted -> assertThat(
-                        granted.record().term())
-                .isEqualTo(new Term(42)));
+        assertThat(b.claim(1, new Term(41)))
+                .isInstanceOfSatisfying(
+                        Granted.class,
+                        granted -> assertThat(granted.record().term()).isEqualTo(new Term(42)));
         b.release(1, EndReason.STEPPED_DOWN);
 
-        assertThat(a.claim(2, new Term(5))).isInstanceOfSatisfying(Granted.class, granted -> assertThat(
-                        granted.record().term())
-                .isEqualTo(new Term(43)));
+        assertThat(a.claim(2, new Term(5)))
+                .isInstanceOfSatisfying(
+                        Granted.class,
+                        granted -> assertThat(granted.record().term()).isEqualTo(new Term(43)));
     }
 
     @Test
@@ -163,9 +165,10 @@ class LeadershipTableTest {
         var term = a.claimOrFail(1).term();
         store.advanceTime("1 h");
 
-        assertThat(a.renew(1, term)).isInstanceOfSatisfying(Granted.class, granted -> assertThat(
-                        granted.record().term())
-                .isEqualTo(term));
+        assertThat(a.renew(1, term))
+                .isInstanceOfSatisfying(
+                        Granted.class,
+                        granted -> assertThat(granted.record().term()).isEqualTo(term));
     }
 
     @Test
@@ -175,8 +178,10 @@ class LeadershipTableTest {
         var record = b.claimOrFail(1);
         var before = store.rows("SELECT * FROM leadership");
 
-        assertThat(a.renew(1, oldTerm)).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.holder())
-                .contains(record));
+        assertThat(a.renew(1, oldTerm))
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.holder()).contains(record));
         assertThat(store.rows("SELECT * FROM leadership")).isEqualTo(before);
     }
 
@@ -270,8 +275,10 @@ class LeadershipTableTest {
         a.claimOrFail(1);
         store.execute("UPDATE leadership SET expires_at = '" + expiresAt + "'");
 
-        assertThat(b.claim(1)).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.remaining())
-                .isBetween(HALF_TTL, LeadershipStoreFixture.TTL));
+        assertThat(b.claim(1))
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.remaining()).isBetween(HALF_TTL, LeadershipStoreFixture.TTL));
         store.execute("UPDATE leadership SET expires_at = '" + expiresAt + "'");
         b.read();
         assertThat(timeUntilExpiry()).isBetween(HALF_TTL, LeadershipStoreFixture.TTL);
@@ -326,8 +333,10 @@ class LeadershipTableTest {
         store.execute("UPDATE leadership SET expires_at = 'infinity', " + assignment);
 
         assertThat(b.read()).isEqualTo(ReadResponse.HELD);
-        assertThat(b.claim(1)).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.remaining())
-                .isGreaterThan(Timing.MAX_TTL));
+        assertThat(b.claim(1))
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.remaining()).isGreaterThan(Timing.MAX_TTL));
     }
 
     /**

@@ -91,8 +91,9 @@ class PostgresLeaseTest implements LeaseContract {
         assertThat(responses)
                 .filteredOn(Rejected.class::isInstance)
                 .singleElement()
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.holder())
-                        .isEqualTo(winner));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.holder()).isEqualTo(winner));
     }
 
     @Test
@@ -226,8 +227,10 @@ class PostgresLeaseTest implements LeaseContract {
         lease.acquire(leader.bid(), Optional.of(leader), TIMEOUT);
         database.execute("UPDATE leadership SET expires_at = clock_timestamp() + interval '30 minutes'");
 
-        assertThat(bid(OUR_BID)).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.remaining())
-                .isGreaterThan(TTL));
+        assertThat(bid(OUR_BID))
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.remaining()).isGreaterThan(TTL));
     }
 
     @Test
@@ -245,8 +248,10 @@ class PostgresLeaseTest implements LeaseContract {
         new PostgresLease(store, GROUP, TTL.multipliedBy(4), RESERVATION).acquire(OUR_BID, NO_LEADER_RECORD, TIMEOUT);
         lease().removeExpiry();
 
-        assertThat(lease.probe(TIMEOUT)).isInstanceOfSatisfying(Rejected.class, held -> assertThat(held.remaining())
-                .isBetween(TTL.multipliedBy(3), TTL.multipliedBy(4)));
+        assertThat(lease.probe(TIMEOUT))
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        held -> assertThat(held.remaining()).isBetween(TTL.multipliedBy(3), TTL.multipliedBy(4)));
     }
 
     @Test

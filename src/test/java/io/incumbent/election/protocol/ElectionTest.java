@@ -125,9 +125,11 @@ class ElectionTest {
 
         var step = ELECTION.next(claiming, termGranted(OUR_BID, NOW), NOW);
 
-        assertThat(step.commands()).first().isInstanceOfSatisfying(AcquireLease.class, acquire -> assertThat(
-                        acquire.timeout())
-                .isEqualTo(duration("0.4s")));
+        assertThat(step.commands())
+                .first()
+                .isInstanceOfSatisfying(
+                        AcquireLease.class,
+                        acquire -> assertThat(acquire.timeout()).isEqualTo(duration("0.4s")));
         assertThat(((Role.Verifying) step.role()).giveUpAt()).isEqualTo(deadlineIn("0.4s"));
     }
 
@@ -213,16 +215,19 @@ class ElectionTest {
                 leaseRejected(OUR_BID, new LeaseHolder(OTHER_BID, Optional.of(HIGHER_TERM_RECORD)), 8),
                 after("4s"));
 
-        assertThat(step.role()).isInstanceOfSatisfying(Role.SteppingDown.class, role -> assertThat(role.reason())
-                .isEqualTo(EndReason.SUPERSEDED));
+        assertThat(step.role())
+                .isInstanceOfSatisfying(
+                        Role.SteppingDown.class,
+                        role -> assertThat(role.reason()).isEqualTo(EndReason.SUPERSEDED));
     }
 
     @Test
     void rejectedRenewalDuringValidLeaseIsSplitBrain() {
         assertThat(ELECTION.next(LEADER, termRejected(OUR_BID, "5s"), after("4s"))
                         .role())
-                .isInstanceOfSatisfying(Role.SteppingDown.class, role -> assertThat(role.reason())
-                        .isEqualTo(EndReason.SPLIT_BRAIN));
+                .isInstanceOfSatisfying(
+                        Role.SteppingDown.class,
+                        role -> assertThat(role.reason()).isEqualTo(EndReason.SPLIT_BRAIN));
     }
 
     @Test
@@ -230,11 +235,13 @@ class ElectionTest {
         var mismatch = new Event.HolderMismatch(OUR_BID, Optional.of(HIGHER_TERM_RECORD));
 
         assertThat(ELECTION.next(LEADER, mismatch, after("4s")).role())
-                .isInstanceOfSatisfying(Role.SteppingDown.class, role -> assertThat(role.reason())
-                        .isEqualTo(EndReason.SPLIT_BRAIN));
+                .isInstanceOfSatisfying(
+                        Role.SteppingDown.class,
+                        role -> assertThat(role.reason()).isEqualTo(EndReason.SPLIT_BRAIN));
         assertThat(ELECTION.next(LEADER, mismatch, after("9s")).role())
-                .isInstanceOfSatisfying(Role.SteppingDown.class, role -> assertThat(role.reason())
-                        .isEqualTo(EndReason.SUPERSEDED));
+                .isInstanceOfSatisfying(
+                        Role.SteppingDown.class,
+                        role -> assertThat(role.reason()).isEqualTo(EndReason.SUPERSEDED));
     }
 
     @Test
@@ -314,9 +321,10 @@ class ElectionTest {
                 ELECTION.next(RELEASING_LEASE, new LeaseReleased(OUR_BID), NOW).role();
         standby = ELECTION.next(standby, Event.bidNow(), after("0.001s")).role();
 
-        assertThat(standby).isInstanceOfSatisfying(Standby.class, role -> assertThat(
-                        role.notBefore().remaining(NOW))
-                .isGreaterThan(TIMING.renewInterval()));
+        assertThat(standby)
+                .isInstanceOfSatisfying(
+                        Standby.class,
+                        role -> assertThat(role.notBefore().remaining(NOW)).isGreaterThan(TIMING.renewInterval()));
         assertThat(ELECTION.next(standby, new Tick(), after("0.2s")).commands())
                 .as("it only queries the lease holder during the cooldown")
                 .hasExactlyElementsOfTypes(ProbeLease.class);

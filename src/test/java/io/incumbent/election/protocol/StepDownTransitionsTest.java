@@ -146,14 +146,13 @@ class StepDownTransitionsTest {
         long now = NOW;
         while (step.role() instanceof SteppingDown steppingDown) {
             visitedRoles.add(steppingDown);
-            var event =
-                    switch (steppingDown.phase()) {
-                        case DRAINING -> (responseMask & DRAIN_RESPONDS) != 0 ? new Drained(OUR_BID) : new Tick();
-                        case RELEASING_TERM ->
-                            (responseMask & TERM_RELEASE_RESPONDS) != 0 ? new TermReleased(OUR_BID) : new Tick();
-                        case RELEASING_LEASE ->
-                            (responseMask & LEASE_RELEASE_RESPONDS) != 0 ? new LeaseReleased(OUR_BID) : new Tick();
-                    };
+            var event = switch (steppingDown.phase()) {
+                case DRAINING -> (responseMask & DRAIN_RESPONDS) != 0 ? new Drained(OUR_BID) : new Tick();
+                case RELEASING_TERM ->
+                    (responseMask & TERM_RELEASE_RESPONDS) != 0 ? new TermReleased(OUR_BID) : new Tick();
+                case RELEASING_LEASE ->
+                    (responseMask & LEASE_RELEASE_RESPONDS) != 0 ? new LeaseReleased(OUR_BID) : new Tick();
+            };
             if (event instanceof Tick) {
                 now = steppingDown.until().nanos();
             }

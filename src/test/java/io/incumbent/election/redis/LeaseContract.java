@@ -75,8 +75,9 @@ public interface LeaseContract {
     default void probeReportsHolderWithoutAcquiringLease() {
         var lease = lease();
 
-        assertThat(lease.probe()).isInstanceOfSatisfying(Reserved.class, free -> assertThat(free.remaining())
-                .isPositive());
+        assertThat(lease.probe())
+                .isInstanceOfSatisfying(
+                        Reserved.class, free -> assertThat(free.remaining()).isPositive());
         lease.acquire(OUR_BID, record(OUR_BID, 7));
 
         assertThat(lease.probe()).isInstanceOfSatisfying(Rejected.class, held -> {
@@ -255,9 +256,11 @@ public interface LeaseContract {
         lease.release(OUR_BID, Optional.of(THEIR_BID.instance()));
 
         assertThat(lease.acquire(OUR_NEXT_BID, NO_LEADER_RECORD))
-                .isInstanceOfSatisfying(Reserved.class, reserved -> assertThat(reserved.remaining())
-                        .isPositive()
-                        .isLessThanOrEqualTo(Duration.ofSeconds(5)));
+                .isInstanceOfSatisfying(
+                        Reserved.class,
+                        reserved -> assertThat(reserved.remaining())
+                                .isPositive()
+                                .isLessThanOrEqualTo(Duration.ofSeconds(5)));
         assertThat(lease.acquire(OUR_BID, record(OUR_BID, 7)))
                 .as("renewal of the released bid")
                 .isInstanceOf(Rejected.class);

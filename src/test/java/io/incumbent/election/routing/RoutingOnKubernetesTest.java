@@ -129,8 +129,9 @@ class RoutingOnKubernetesTest extends RoutingWriterContract {
         recorder.recordGained(new Term(5));
         recorder.recordLost(new Term(5));
 
-        Cluster.await("both events").atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
-                        cluster.kubectl().kubectl("events", "--for=pod/a"))
-                .contains("LeadershipGained", "LeadershipLost", "a-1c9e04ab", "orders", "term 5"));
+        Cluster.await("both events")
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(cluster.kubectl().kubectl("events", "--for=pod/a"))
+                        .contains("LeadershipGained", "LeadershipLost", "a-1c9e04ab", "orders", "term 5"));
     }
 }

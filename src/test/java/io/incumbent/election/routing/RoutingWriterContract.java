@@ -43,9 +43,10 @@ abstract class RoutingWriterContract {
 
     private String addresses(String slice) {
         var addresses = new StringBuilder();
-        api().find("endpointslices", slice).orElseThrow().path("endpoints").forEach(endpoint -> endpoint.path(
-                        "addresses")
-                .forEach(address -> addresses.append(address.asText())));
+        api().find("endpointslices", slice)
+                .orElseThrow()
+                .path("endpoints")
+                .forEach(endpoint -> endpoint.path("addresses").forEach(address -> addresses.append(address.asText())));
         return addresses.toString();
     }
 
@@ -171,8 +172,11 @@ abstract class RoutingWriterContract {
         var writer = sliceWriter(leadership, api().createPod("a"), "198.18.1.1");
         writer.write(new Term(5));
         for (var invalidTerm : List.of("900", "seven", "99999999999999999999")) {
-            api().edit("endpointslices", SLICE_NAME, slice -> slice.withObject("/metadata/annotations")
-                    .put(LeaderSlice.TERM_ANNOTATION, invalidTerm));
+            api().edit(
+                            "endpointslices",
+                            SLICE_NAME,
+                            slice -> slice.withObject("/metadata/annotations")
+                                    .put(LeaderSlice.TERM_ANNOTATION, invalidTerm));
             leadership.setConfirmed(false);
             assertFails(() -> writer.write(new Term(5)), KubernetesFailure.TERM_UNCONFIRMED);
 
@@ -303,9 +307,10 @@ abstract class RoutingWriterContract {
     }
 
     static void assertFails(Write write, KubernetesFailure kind) {
-        assertThatThrownBy(write::run).isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.kind())
-                .as(e.getMessage())
-                .isEqualTo(kind));
+        assertThatThrownBy(write::run)
+                .isInstanceOfSatisfying(
+                        ApiException.class,
+                        e -> assertThat(e.kind()).as(e.getMessage()).isEqualTo(kind));
     }
 
     private static Map<String, String> toTextMap(JsonNode object) {

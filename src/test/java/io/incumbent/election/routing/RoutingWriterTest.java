@@ -75,10 +75,13 @@ class RoutingWriterTest extends RoutingWriterContract {
     }
 
     private void setReady(PodIdentity pod, String status) {
-        api.edit("pods", pod.name(), object -> object.withObject("/status")
-                .putArray("conditions")
-                .addObject()
-                .put("type", "Ready")
-                .put("status", status));
+        api.edit(
+                "pods",
+                pod.name(),
+                object -> object.withObject("/status")
+                        .putArray("conditions")
+                        .addObject()
+                        .put("type", "Ready")
+                        .put("status", status));
     }
 }

@@ -100,9 +100,10 @@ public final class TestApiServer implements TestNamespace {
     /** Returns the names of the pods that the Service routes to. */
     public List<String> endpoints(String service) {
         var names = new ArrayList<String>();
-        find("endpointslices", service + "-leader-ipv4").ifPresent(slice -> slice.path("endpoints")
-                .forEach(endpoint ->
-                        names.add(endpoint.path("targetRef").path("name").asText())));
+        find("endpointslices", service + "-leader-ipv4")
+                .ifPresent(slice -> slice.path("endpoints")
+                        .forEach(endpoint -> names.add(
+                                endpoint.path("targetRef").path("name").asText())));
         return names;
     }
 

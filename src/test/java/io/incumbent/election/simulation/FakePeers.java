@@ -126,8 +126,9 @@ final class FakePeers {
     }
 
     Map<String, Integer> priorities() {
-        return rows.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, row -> row.getValue()
-                .priority()));
+        return rows.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, row -> row.getValue().priority()));
     }
 
     Poll poll(String reader, Set<Long> rejectedByReader, Optional<String> nominee, boolean listsMembers) {

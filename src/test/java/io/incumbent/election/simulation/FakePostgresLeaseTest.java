@@ -56,8 +56,9 @@ class FakePostgresLeaseTest implements LeaseContract {
         terms.claim(THEIR_BID, Term.NONE, TTL.multipliedBy(2), Optional.empty(), 0);
 
         assertThat(lease.acquire(OUR_BID, NO_LEADER_RECORD, TTL))
-                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.remaining())
-                        .isEqualTo(TTL.multipliedBy(2)));
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.remaining()).isEqualTo(TTL.multipliedBy(2)));
     }
 
     @Override

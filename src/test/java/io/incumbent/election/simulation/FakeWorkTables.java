@@ -73,9 +73,11 @@ final class FakeWorkTables {
 
     void writeState(String instance, WorkTracker work) {
         work.state().ifPresent(state -> states.put(instance, state));
-        starts.compute(instance, (_, _) -> work.start()
-                .map(it -> new SavedStart(it, clock.nanos()))
-                .orElse(null));
+        starts.compute(
+                instance,
+                (_, _) -> work.start()
+                        .map(it -> new SavedStart(it, clock.nanos()))
+                        .orElse(null));
         if (work.current().isStable()) {
             stableAt = Optional.of(clock.nanos());
         }

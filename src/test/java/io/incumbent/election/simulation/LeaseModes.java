@@ -98,9 +98,11 @@ final class LeaseModes {
         simulation.stores().loseLeaseWrites(simulation.scheduler().now() - lag);
         simulation.stores().fenceLock().dropAllSessions();
         simulation.network().setDown(Store.POSTGRESQL, true);
-        simulation.scheduler().after(random.nextLong(ttlNanos / 20), () -> simulation
-                .network()
-                .setDown(Store.POSTGRESQL, false));
+        simulation
+                .scheduler()
+                .after(
+                        random.nextLong(ttlNanos / 20),
+                        () -> simulation.network().setDown(Store.POSTGRESQL, false));
     }
 
     /** Kills the instances, and replaces them with ones that keep their lease in the given store. */

@@ -129,9 +129,11 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             recovery("dead-standby", 20, PLAIN, it -> it.deadStandby().checkHandover()),
             recovery("dead-successor", 40, PLAIN, it -> it.deadStandby().checkDeadSuccessor()),
             new Scenario(
-                    "dead-bidder", 12, List.of(Workload.NONE), new Drawn(SWITCHING, false), it -> new RecoveryCheck(it)
-                            .deadStandby()
-                            .checkDuringSwitch()),
+                    "dead-bidder",
+                    12,
+                    List.of(Workload.NONE),
+                    new Drawn(SWITCHING, false),
+                    it -> new RecoveryCheck(it).deadStandby().checkDuringSwitch()),
             recovery("endless-record", 60, SLOW_POLLS, RecoveryCheck::checkNonExpiringRecord),
             recovery("copied-database", 40, SMALL, RecoveryCheck::checkCopiedDatabase),
             recovery("unhealthy", 20, uses(Feature.HEALTH_CHECKS), RecoveryCheck::checkUnhealthyApplications),
@@ -165,8 +167,11 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             zones("zone-lost-renewal", 8, NO_WORK, ZoneScripts::loseUnacknowledgedRenewal),
             zones("zone-elected-standby", 6, ANY_WORK, ZoneScripts::electIsolatedStandby),
             new Scenario(
-                    "zone-elected-standby-step-down", 6, ANY_WORK, new Drawn(PLAIN, false), it -> new ZoneScripts(it)
-                            .electIsolatedStandby()),
+                    "zone-elected-standby-step-down",
+                    6,
+                    ANY_WORK,
+                    new Drawn(PLAIN, false),
+                    it -> new ZoneScripts(it).electIsolatedStandby()),
             new Scenario(
                     "zones-step-down", 6, ANY_WORK, new Drawn(PLAIN, false), it -> new ZoneScripts(it).failAnyZone()),
             promotion("promotion-swarm", 30, new Drawn(RELIABLE_CLOCKS, true), PromotionScripts::runSwarm),

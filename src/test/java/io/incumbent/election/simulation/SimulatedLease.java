@@ -35,8 +35,9 @@ record SimulatedLease(Simulation simulation, SimulatedInstance self, SimulatedCo
         int replicas = simulation.zones().reachableReplicas(self);
         return replicas == 0 && bug == PlantedBug.UNREPLICATED_REDIS_ALWAYS_VOUCHES
                 ? Optional.of("unreplicated")
-                : redis.epoch().flatMap(epoch -> consents.replicas()
-                        .witness(redis.serverId(), epoch, redis.synchronizations(), replicas));
+                : redis.epoch()
+                        .flatMap(epoch -> consents.replicas()
+                                .witness(redis.serverId(), epoch, redis.synchronizations(), replicas));
     }
 
     @Override

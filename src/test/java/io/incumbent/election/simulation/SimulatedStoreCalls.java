@@ -45,11 +45,10 @@ final class SimulatedStoreCalls implements UnmonitoredCalls {
     }
 
     private <T> void send(CallKind callKind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
-        var store =
-                switch (callKind.target()) {
-                    case LEASE -> instance.leaseStore();
-                    case TERM, READ_BACK -> SimulatedNetwork.Store.POSTGRESQL;
-                };
+        var store = switch (callKind.target()) {
+            case LEASE -> instance.leaseStore();
+            case TERM, READ_BACK -> SimulatedNetwork.Store.POSTGRESQL;
+        };
         var handler = new ResponseHandler<>(callback);
         simulation
                 .network()

@@ -304,15 +304,12 @@ final class SimulatedStores {
 
     /** Replaces the term that is cached in Redis with a value that fails its integrity check. */
     void corruptTerm() {
-        long term =
-                switch (simulation.random().nextInt(3)) {
-                    case 0 -> Long.MAX_VALUE;
-                    case 1 -> 1L << 40;
-                    default ->
-                        leadershipStore.latestTerm().number()
-                                + 1
-                                + simulation.random().nextInt(5);
-                };
+        long term = switch (simulation.random().nextInt(3)) {
+            case 0 -> Long.MAX_VALUE;
+            case 1 -> 1L << 40;
+            default ->
+                leadershipStore.latestTerm().number() + 1 + simulation.random().nextInt(5);
+        };
         recordRedisFault(CoverageScenario.TERM_CORRUPTED_WHILE_LEADING);
         simulation.log("redis", () -> "the copy of the term becomes " + term);
         lease.corruptTerm(new Term(term));

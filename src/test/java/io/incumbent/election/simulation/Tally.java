@@ -16,9 +16,10 @@ final class Tally {
     synchronized void add(Scenario scenario, Simulation finished) {
         runs.merge(scenario.name(), 1, Integer::sum);
         finished.coverage().forEach((reached, count) -> coverage.merge(reached, count, Integer::sum));
-        finished.exemptions().forEach(exemption -> excusedRuns
-                .computeIfAbsent(scenario.name(), _ -> new EnumMap<>(Exemption.class))
-                .merge(exemption, 1, Integer::sum));
+        finished.exemptions()
+                .forEach(exemption -> excusedRuns
+                        .computeIfAbsent(scenario.name(), _ -> new EnumMap<>(Exemption.class))
+                        .merge(exemption, 1, Integer::sum));
     }
 
     synchronized Set<CoverageScenario> reached() {

@@ -42,12 +42,11 @@ final class Trace {
         if (out != null) {
             var inRedis = stores.lease(SimulatedNetwork.Store.REDIS);
             var inPostgresql = stores.lease(SimulatedNetwork.Store.POSTGRESQL);
-            var leases =
-                    switch (mode) {
-                        case REDIS -> "lease " + inRedis;
-                        case POSTGRESQL -> "lease " + inPostgresql;
-                        case SWITCHING -> "redis lease " + inRedis + "   postgresql lease " + inPostgresql;
-                    };
+            var leases = switch (mode) {
+                case REDIS -> "lease " + inRedis;
+                case POSTGRESQL -> "lease " + inPostgresql;
+                case SWITCHING -> "redis lease " + inRedis + "   postgresql lease " + inPostgresql;
+            };
             var state = leases + "   postgresql " + stores.leadershipStore();
             if (!state.equals(lastStoreState)) {
                 lastStoreState = state;

@@ -65,10 +65,12 @@ class ApplicationHealthTest {
         setHealthy(firstApplication, false);
         awaitLeader(second);
         assertThat(testBed.history().getFirst().reason()).isEqualTo("unhealthy");
-        await("the former leader sees the new leader").atMost(TIMEOUT).until(() -> first.state()
-                .leader()
-                .filter(leader -> leader.instance().equals(second.name()))
-                .isPresent());
+        await("the former leader sees the new leader")
+                .atMost(TIMEOUT)
+                .until(() -> first.state()
+                        .leader()
+                        .filter(leader -> leader.instance().equals(second.name()))
+                        .isPresent());
 
         try (var log = new LogCapture(FailingLeader.class)) {
             setHealthy(secondApplication, false);

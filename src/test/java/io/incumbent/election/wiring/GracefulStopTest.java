@@ -115,8 +115,9 @@ class GracefulStopTest {
         next.handover().reportReady();
 
         stopped.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        await("the successor is the leader").atMost(TIMEOUT).until(() -> next.term()
-                .isPresent());
+        await("the successor is the leader")
+                .atMost(TIMEOUT)
+                .until(() -> next.term().isPresent());
         assertThat(nextStopped).isNotDone();
         assertThat(nominees()).as("nominees after the takeover").isEmpty();
         testBed.start(1);

@@ -75,10 +75,11 @@ class MovedDatabaseTest {
         try (var log = new LogCapture(OtherDatabaseGuard.class)) {
             testBed.connectThrough(_ -> url);
             var other = testBed.start(1).getLast();
-            await("the instance reports the other database").until(() -> other.state()
-                    .waitingFor()
-                    .filter(wait -> wait.code().equals(Wait.Code.OTHER_DATABASE.toString()))
-                    .isPresent());
+            await("the instance reports the other database")
+                    .until(() -> other.state()
+                            .waitingFor()
+                            .filter(wait -> wait.code().equals(Wait.Code.OTHER_DATABASE.toString()))
+                            .isPresent());
             assertThat(log.lines()).hasSize(isCopy ? 1 : 0).allMatch(line -> line.contains("a copy of this one"));
 
             testBed.connectThrough(UnaryOperator.identity());

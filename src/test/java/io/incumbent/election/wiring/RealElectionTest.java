@@ -52,9 +52,10 @@ class RealElectionTest {
         assertThat(instances)
                 .filteredOn(instance -> instance.state().role() == PublicRole.LEADER)
                 .hasSize(1);
-        await().untilAsserted(() -> assertThat(instances).allSatisfy(instance -> assertThat(
-                        instance.state().leader())
-                .hasValueSatisfying(record -> assertThat(record.instance()).isEqualTo(leader.name()))));
+        await().untilAsserted(() -> assertThat(instances)
+                .allSatisfy(instance -> assertThat(instance.state().leader())
+                        .hasValueSatisfying(
+                                record -> assertThat(record.instance()).isEqualTo(leader.name()))));
     }
 
     @Test

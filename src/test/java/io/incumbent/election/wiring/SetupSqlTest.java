@@ -175,8 +175,9 @@ class SetupSqlTest {
                 PostgresServer.execute(shared.url(), sqlFromDocs("operations/postgresql.md", "REVOKE EXECUTE"));
 
                 assertThatThrownBy(() -> statement.execute(lockQuery))
-                        .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getSQLState())
-                                .isEqualTo("42501"));
+                        .isInstanceOfSatisfying(
+                                SQLException.class,
+                                e -> assertThat(e.getSQLState()).isEqualTo("42501"));
                 assertThatThrownBy(() -> statement.execute("SELECT pg_advisory_xact_lock_shared(1)"))
                         .hasMessageContaining("permission denied");
             }

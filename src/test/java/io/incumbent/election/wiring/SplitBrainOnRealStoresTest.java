@@ -63,9 +63,10 @@ class SplitBrainOnRealStoresTest {
             assertThat(leader.term()).isEmpty();
             assertThat(leaseBid()).isNotEqualTo(bid);
 
-            assertThat(log.lines()).anySatisfy(line -> assertThat(line)
-                    .startsWith("ERROR")
-                    .contains("redis=" + bid + " redisTerm=" + term + " postgres=foreign/1"));
+            assertThat(log.lines())
+                    .anySatisfy(line -> assertThat(line)
+                            .startsWith("ERROR")
+                            .contains("redis=" + bid + " redisTerm=" + term + " postgres=foreign/1"));
         }
         assertThat(testBed.history())
                 .singleElement()

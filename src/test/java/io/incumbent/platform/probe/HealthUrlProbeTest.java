@@ -78,8 +78,10 @@ class HealthUrlProbeTest {
         var unusedAddress = "http://127.0.0.1:" + Ports.free() + "/health";
         var probe = new HealthUrlProbe(vertx, URI.create(unusedAddress + "?token=secret"), LONG_TIMEOUT);
 
-        assertThat(probe.run()).isInstanceOfSatisfying(Probe.Failed.class, failed -> assertThat(failed.problem())
-                .startsWith("no response (Connection refused"));
+        assertThat(probe.run())
+                .isInstanceOfSatisfying(
+                        Probe.Failed.class,
+                        failed -> assertThat(failed.problem()).startsWith("no response (Connection refused"));
         assertThat(probe).hasToString(unusedAddress);
     }
 

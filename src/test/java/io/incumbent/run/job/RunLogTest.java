@@ -202,8 +202,9 @@ class RunLogTest {
         first.execute("ALTER TABLE leadership_history RENAME run_invoked TO missing");
 
         assertThat(invocation(first, 0, "backup").recordRun(Duration.ZERO))
-                .isInstanceOfSatisfying(ProgramEvent.CheckFailed.class, failed -> assertThat(failed.cause())
-                        .contains("run_invoked"));
+                .isInstanceOfSatisfying(
+                        ProgramEvent.CheckFailed.class,
+                        failed -> assertThat(failed.cause()).contains("run_invoked"));
     }
 
     @Test

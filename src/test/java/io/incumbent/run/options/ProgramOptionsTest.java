@@ -90,11 +90,10 @@ class ProgramOptionsTest {
     void parsesExpectedSchedule(String value, String text) {
         var options = TestCli.programOptions("--once", "--expect-every", value, "true");
 
-        var parsed =
-                switch (options.job().orElseThrow().expectEvery().orElseThrow()) {
-                    case Recurrence.Interval(var length) -> length.toString();
-                    case Recurrence.Cron cron -> cron.text();
-                };
+        var parsed = switch (options.job().orElseThrow().expectEvery().orElseThrow()) {
+            case Recurrence.Interval(var length) -> length.toString();
+            case Recurrence.Cron cron -> cron.text();
+        };
         assertThat(parsed).endsWith(text);
     }
 

@@ -101,13 +101,12 @@ final class SupervisorSimulation {
         for (int remaining = random.nextInt(15); remaining > 0; remaining--) {
             sentAt += upTo(1000);
             arrival = Math.max(arrival, sentAt + (chance(10) ? upTo(4000) : 0));
-            Message message =
-                    switch (random.nextInt(25)) {
-                        case 0 -> new Message.Kill();
-                        case 1, 2 -> new Message.Terminate();
-                        case 3, 4 -> new Message.Signal(1);
-                        default -> new Message.ExtendDeadline(sentAt + 3000 * MILLISECOND);
-                    };
+            Message message = switch (random.nextInt(25)) {
+                case 0 -> new Message.Kill();
+                case 1, 2 -> new Message.Terminate();
+                case 3, 4 -> new Message.Signal(1);
+                default -> new Message.ExtendDeadline(sentAt + 3000 * MILLISECOND);
+            };
             if (!chance(10)) {
                 send(arrival, message);
             }

@@ -270,8 +270,9 @@ final class SupervisedProgram implements AutoCloseable {
     }
 
     void awaitNoProcesses() {
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(runningPids())
-                .isEmpty());
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(runningPids()).isEmpty());
     }
 
     /** Returns the process IDs of the script and of all shells that it has started. */

@@ -104,8 +104,9 @@ class UndeliveredSignalsTest {
                     .flatMap(ProcessHandle::children)
                     .findFirst()
                     .orElseThrow();
-            await().atMost(TIMEOUT).until(() -> Files.readString(Path.of("/proc/" + child.pid() + "/stat"))
-                    .contains(") Z "));
+            await().atMost(TIMEOUT)
+                    .until(() -> Files.readString(Path.of("/proc/" + child.pid() + "/stat"))
+                            .contains(") Z "));
 
             program.sendCommand(SIGTERM);
 

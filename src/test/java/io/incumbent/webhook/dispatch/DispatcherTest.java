@@ -185,9 +185,10 @@ class DispatcherTest {
         } finally {
             subscription.close();
         }
-        await("the listener's connection is closed").until(() -> queue.queryColumn("SELECT pid FROM pg_stat_activity"
-                        + " WHERE datname = current_database() AND query LIKE 'LISTEN%'")
-                .isEmpty());
+        await("the listener's connection is closed")
+                .until(() -> queue.queryColumn("SELECT pid FROM pg_stat_activity"
+                                + " WHERE datname = current_database() AND query LIKE 'LISTEN%'")
+                        .isEmpty());
     }
 
     private CompletionStage<Outcome> deliverImmediately(

@@ -59,8 +59,10 @@ class RealTargetsTest {
                 await("the slow deliveries complete")
                         .atMost(TIMEOUT)
                         .until(() -> queue.completedSignalIds().size() >= slowIds.size());
-                await("responses after the timeout").atMost(TIMEOUT).until(() -> timedOutIds.stream()
-                        .allMatch(id -> target.completedSignals().contains(id.toString())));
+                await("responses after the timeout")
+                        .atMost(TIMEOUT)
+                        .until(() -> timedOutIds.stream()
+                                .allMatch(id -> target.completedSignals().contains(id.toString())));
             }
 
             assertThat(queue.statuses(slowIds)).containsOnly("COMPLETED");
@@ -70,8 +72,9 @@ class RealTargetsTest {
     }
 
     static Stream<Arguments> languagesThatCloseConnections() {
-        return languages().stream().flatMap(language -> Stream.of(new Limits(3, 0), new Limits(0, 10))
-                .map(limits -> Arguments.of(language, limits)));
+        return languages().stream()
+                .flatMap(language ->
+                        Stream.of(new Limits(3, 0), new Limits(0, 10)).map(limits -> Arguments.of(language, limits)));
     }
 
     @ParameterizedTest
@@ -99,8 +102,9 @@ class RealTargetsTest {
                         .atMost(TIMEOUT)
                         .until(() -> target.journal().size() == 8);
                 target.kill();
-                await("failures").atMost(TIMEOUT).until(() -> queue.statuses(signals)
-                        .equals(nCopies(8, "FAILED")));
+                await("failures")
+                        .atMost(TIMEOUT)
+                        .until(() -> queue.statuses(signals).equals(nCopies(8, "FAILED")));
                 assertThat(target.completedSignals()).isEmpty();
 
                 target.restart();

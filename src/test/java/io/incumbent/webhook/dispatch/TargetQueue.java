@@ -51,8 +51,9 @@ final class TargetQueue implements AutoCloseable {
     }
 
     void awaitStatusCounts(String expected) {
-        await(expected).atMost(TIMEOUT).untilAsserted(() -> assertThat(queue.statusCounts())
-                .isEqualTo(expected));
+        await(expected)
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(queue.statusCounts()).isEqualTo(expected));
     }
 
     List<String> statuses(List<UUID> signals) {

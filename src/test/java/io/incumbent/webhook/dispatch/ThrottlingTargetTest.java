@@ -48,10 +48,11 @@ class ThrottlingTargetTest {
             dispatcher.wake();
 
             await().atMost(TIMEOUT).until(() -> completedCount() == 50);
-            await().atMost(TIMEOUT).until(() -> queue.queryValue(
-                            "SELECT count(*) FROM deliveries WHERE status = 'QUEUED' AND attempt = 0"
-                                    + " AND due_at > clock_timestamp() + interval '1 minute'")
-                    .equals("100"));
+            await().atMost(TIMEOUT)
+                    .until(() -> queue.queryValue(
+                                    "SELECT count(*) FROM deliveries WHERE status = 'QUEUED' AND attempt = 0"
+                                            + " AND due_at > clock_timestamp() + interval '1 minute'")
+                            .equals("100"));
             assertThat(requestCount("throttled")).isEqualTo(1);
             assertThat(gauge("tenants.held")).isEqualTo(1);
             assertThat(gauge("held")).isZero();

@@ -112,8 +112,10 @@ class IntakeFaultTest {
         var stored = leader.rows("SELECT id FROM signals");
         assertThat(stored).hasSize(1);
         assertThat(fixture.sendAndWait("k", "{}"))
-                .isInstanceOfSatisfying(Duplicate.class, duplicate -> assertThat(stored)
-                        .containsExactly(duplicate.id().toString()));
+                .isInstanceOfSatisfying(
+                        Duplicate.class,
+                        duplicate -> assertThat(stored)
+                                .containsExactly(duplicate.id().toString()));
         assertThat(leader.rows("SELECT signal FROM deliveries")).isEqualTo(stored);
     }
 

@@ -131,9 +131,10 @@ class NoEventIsLostTest {
             if (result instanceof IntakeResult.Unavailable) { // A request can time out on a busy machine.
                 responses.add(Map.entry(webhook, intake.submit(webhook.request())));
             } else {
-                webhook.events().forEach(event -> signalsByEvent
-                        .computeIfAbsent(event, _ -> new HashSet<>())
-                        .add(signalId(result)));
+                webhook.events()
+                        .forEach(event -> signalsByEvent
+                                .computeIfAbsent(event, _ -> new HashSet<>())
+                                .add(signalId(result)));
             }
         }
     }

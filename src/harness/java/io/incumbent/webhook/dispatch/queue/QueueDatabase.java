@@ -178,8 +178,8 @@ public final class QueueDatabase implements AutoCloseable {
 
     private AgroalDataSource pool() {
         try {
-            var pool = AgroalDataSource.from(
-                    new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(poolConfig -> poolConfig
+            var pool = AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                    .connectionPoolConfiguration(poolConfig -> poolConfig
                             .maxSize(10)
                             .acquisitionTimeout(Duration.ofMinutes(1))
                             .exceptionSorter(new PostgreSQLExceptionSorter())

@@ -84,9 +84,10 @@ final class PrimaryLookup {
     }
 
     private Future<Result> attempt(Sentinel sentinel) {
-        return sentinel.query().compose(report -> verify(report)
-                .onFailure(_ -> sentinel.reconnect())
-                .map(new Result(sentinel, report.url(), Optional.empty())));
+        return sentinel.query()
+                .compose(report -> verify(report)
+                        .onFailure(_ -> sentinel.reconnect())
+                        .map(new Result(sentinel, report.url(), Optional.empty())));
     }
 
     private Future<Void> verify(Report report) {
@@ -112,11 +113,13 @@ final class PrimaryLookup {
         if (finished) {
             return Future.failedFuture("another Sentinel has responded first");
         }
-        return roleChecks.computeIfAbsent(report.url(), url -> client(url)
-                .send(Request.cmd(Command.HELLO))
-                .timeout(timeoutMillis, MILLISECONDS)
-                .compose(reply -> requirePrimary(report, reply), PrimaryLookup::tolerateMissingCommand)
-                .andThen(result -> Optional.ofNullable(result.cause()).ifPresent(this::addServerError)));
+        return roleChecks.computeIfAbsent(
+                report.url(),
+                url -> client(url)
+                        .send(Request.cmd(Command.HELLO))
+                        .timeout(timeoutMillis, MILLISECONDS)
+                        .compose(reply -> requirePrimary(report, reply), PrimaryLookup::tolerateMissingCommand)
+                        .andThen(result -> Optional.ofNullable(result.cause()).ifPresent(this::addServerError)));
     }
 
     private Redis client(String url) {

@@ -101,8 +101,9 @@ final class ReconnectingClient implements PooledClient {
 
     private Future<RedisConnection> connectWithNewClient() {
         var next = createClient();
-        return connect(next).onSuccess(_ -> switchTo(next)).onFailure(_ -> next.redis()
-                .close());
+        return connect(next)
+                .onSuccess(_ -> switchTo(next))
+                .onFailure(_ -> next.redis().close());
     }
 
     /** Switches to the new client, and closes the previous one after its requests have had time to finish. */

@@ -219,8 +219,9 @@ public final class ConfigFiles {
 
     private Stream<Problem> problemsInLoadedFiles() {
         var referenced = referencedVariables();
-        return loaded.values().stream().flatMap(file -> new ConfigFileCheck(file, referenced, environment, this::isSet)
-                .findProblems().stream());
+        return loaded.values().stream()
+                .flatMap(file ->
+                        new ConfigFileCheck(file, referenced, environment, this::isSet).findProblems().stream());
     }
 
     /** Returns the names that the files and the environment use in expressions, in environment variable form. */

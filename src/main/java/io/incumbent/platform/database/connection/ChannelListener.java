@@ -90,9 +90,10 @@ public class ChannelListener {
     private final FreshConnections connections;
     private final Loops loops;
     private final Duration healthCheckInterval;
-    private final Backoff backoff =
-            new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2), () -> ThreadLocalRandom.current()
-                    .nextLong());
+    private final Backoff backoff = new Backoff(
+            Duration.ofMillis(50),
+            Duration.ofSeconds(2),
+            () -> ThreadLocalRandom.current().nextLong());
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
     /** Held while the connection is in use. It is fair, so that {@link #tryWithConnection} gets it after one poll. */

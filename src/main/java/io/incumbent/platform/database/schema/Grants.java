@@ -59,13 +59,15 @@ final class Grants {
     static Optional<Diagnosis> findUnrelatedAccess(Connection connection, boolean isInstance) throws SQLException {
         var expectedRoles = isInstance ? List.<String>of() : instanceRoles(connection);
         var query = SELECT_UNRELATED_ACCESS.with("expected_roles", expectedRoles.toArray(String[]::new));
-        return query.queryFirst(connection, row -> Diagnosis.of(
-                        "other roles can read or write Incumbent's tables, which contain the terms and the"
-                                + " webhook bodies.",
-                        "Unless this is intended, run `REVOKE ALL ON "
-                                + row.getString("tables") + " FROM " + row.getString("roles")
-                                + "` as the table owner.")
-                .withQuoted("roles", row.getString("roles")));
+        return query.queryFirst(
+                connection,
+                row -> Diagnosis.of(
+                                "other roles can read or write Incumbent's tables, which contain the terms and the"
+                                        + " webhook bodies.",
+                                "Unless this is intended, run `REVOKE ALL ON "
+                                        + row.getString("tables") + " FROM " + row.getString("roles")
+                                        + "` as the table owner.")
+                        .withQuoted("roles", row.getString("roles")));
     }
 
     private static List<String> instanceRoles(Connection connection) throws SQLException {

@@ -24,12 +24,13 @@ public record DeliveryTimeouts(Map<String, Duration> bySource, Map<String, Strin
     /** @throws ConfigurationException if the timeout of a source is out of range */
     public static DeliveryTimeouts of(SourcesConfig sources, SchedulesConfig schedules) {
         var bySource = new HashMap<String, Duration>();
-        sources.all().forEach((name, source) -> source.timeout().ifPresent(timeout -> {
-            var key = "incumbent.sources." + name + ".timeout";
-            ConfigRules.requireBetween(
-                    key, timeout, Duration.ofMillis(1), MAX_JOB_DURATION, /* example= */ MAX_JOB_DURATION);
-            bySource.put(name, timeout);
-        }));
+        sources.all()
+                .forEach((name, source) -> source.timeout().ifPresent(timeout -> {
+                    var key = "incumbent.sources." + name + ".timeout";
+                    ConfigRules.requireBetween(
+                            key, timeout, Duration.ofMillis(1), MAX_JOB_DURATION, /* example= */ MAX_JOB_DURATION);
+                    bySource.put(name, timeout);
+                }));
         var sourcesBySchedule = new HashMap<String, String>();
         schedules
                 .all()

@@ -172,13 +172,12 @@ public final class HttpDelivery implements DeliveryHandler {
         if (!LOG.isDebugEnabled()) {
             return;
         }
-        var description =
-                switch (outcome) {
-                    case Outcome.Completed _ -> "delivered";
-                    case Outcome.Failed _ -> "not delivered, will be retried";
-                    case Outcome.Dead _ -> "not delivered, dead-lettered";
-                    case Outcome.Requeued _ -> "not sent";
-                };
+        var description = switch (outcome) {
+            case Outcome.Completed _ -> "delivered";
+            case Outcome.Failed _ -> "not delivered, will be retried";
+            case Outcome.Dead _ -> "not delivered, dead-lettered";
+            case Outcome.Requeued _ -> "not sent";
+        };
         LOG.debug(LogMessage.of("signal " + description)
                 .with("signal", signal.handle().signal())
                 .with("source", signal.source())

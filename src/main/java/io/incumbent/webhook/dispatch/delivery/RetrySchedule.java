@@ -64,12 +64,10 @@ public class RetrySchedule {
         var policy = policies.of(source);
         var maxAge = policy.maxAge();
         var remaining = maxAge.value().minus(retryAge);
-        Optional<Duration> nextDelay =
-                switch (policy.expire()) {
-                    case FAILED ->
-                        remaining.isPositive() ? Optional.of(Durations.min(delay, remaining)) : Optional.empty();
-                    case ALWAYS -> delayBeforeExpiry(maxAge.value(), remaining, attemptDuration, delay);
-                };
+        Optional<Duration> nextDelay = switch (policy.expire()) {
+            case FAILED -> remaining.isPositive() ? Optional.of(Durations.min(delay, remaining)) : Optional.empty();
+            case ALWAYS -> delayBeforeExpiry(maxAge.value(), remaining, attemptDuration, delay);
+        };
         if (nextDelay.isPresent()) {
             return new Outcome.Failed(nextDelay.get(), LogText.detail(error));
         }

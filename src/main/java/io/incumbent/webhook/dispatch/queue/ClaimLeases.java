@@ -32,7 +32,11 @@ public record ClaimLeases(Duration standard, Map<String, Duration> bySource) {
         return statement
                 .with("lease_ms", standard)
                 .with("lease_sources", Sql.column(overrides, String[]::new, Map.Entry::getKey))
-                .with("source_leases_ms", Sql.column(overrides, Long[]::new, lease -> lease.getValue()
-                        .toMillis()));
+                .with(
+                        "source_leases_ms",
+                        Sql.column(
+                                overrides,
+                                Long[]::new,
+                                lease -> lease.getValue().toMillis()));
     }
 }

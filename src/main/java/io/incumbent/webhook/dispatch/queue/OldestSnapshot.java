@@ -46,8 +46,10 @@ class OldestSnapshot {
 
     OldestSnapshot(MeterRegistry registry, Ticker ticker) {
         this.ticker = ticker;
-        registry.gauge("incumbent.dispatch.snapshot.age", this, snapshot -> snapshot.age()
-                .toSeconds());
+        registry.gauge(
+                "incumbent.dispatch.snapshot.age",
+                this,
+                snapshot -> snapshot.age().toSeconds());
     }
 
     /**

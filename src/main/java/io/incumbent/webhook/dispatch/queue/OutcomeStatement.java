@@ -121,9 +121,10 @@ final class OutcomeStatement {
 
     /** Encodes the details as UTF-8, which replaces unpaired surrogates. No database encoding can store NUL. */
     private static Object details(List<Outcome> batch) {
-        return Sql.column(batch, byte[][]::new, outcome -> outcome.detail()
-                .replace('\0', ' ')
-                .getBytes(UTF_8));
+        return Sql.column(
+                batch,
+                byte[][]::new,
+                outcome -> outcome.detail().replace('\0', ' ').getBytes(UTF_8));
     }
 
     private static Long delayMillis(Outcome outcome) {

@@ -57,8 +57,9 @@ public record FormData(Map<String, List<String>> fields) {
      */
     public byte[] sortedPairs() {
         var text = new StringBuilder();
-        new TreeMap<>(fields).forEach((name, values) -> new TreeSet<>(values)
-                .forEach(value -> text.append(name).append(value)));
+        new TreeMap<>(fields)
+                .forEach((name, values) ->
+                        new TreeSet<>(values).forEach(value -> text.append(name).append(value)));
         return text.toString().getBytes(ISO_8859_1);
     }
 

@@ -112,8 +112,12 @@ public class RequestTable {
                 .with("sources", Sql.column(keys, String[]::new, RequestKey::source))
                 .with("digests", digests(keys))
                 .with("arrival_times", SignalColumns.arrivalTimes(abandoned))
-                .with("spans_ms", Sql.column(abandoned, Long[]::new, row -> row.abandonedFor()
-                        .toMillis()));
+                .with(
+                        "spans_ms",
+                        Sql.column(
+                                abandoned,
+                                Long[]::new,
+                                row -> row.abandonedFor().toMillis()));
         return lock(RequestKey.of(rows), Lock.values())
                 .then(select)
                 .query(
@@ -182,9 +186,14 @@ public class RequestTable {
         var entries = List.copyOf(times.entrySet());
         if (!entries.isEmpty()) {
             bindKeys(SET_OPEN_UNTIL, entries.stream().map(Map.Entry::getKey).toList())
-                    .with("times", Sql.column(entries, String[]::new, entry -> entry.getValue()
-                            .map(Instant::toString)
-                            .orElse(null)))
+                    .with(
+                            "times",
+                            Sql.column(
+                                    entries,
+                                    String[]::new,
+                                    entry -> entry.getValue()
+                                            .map(Instant::toString)
+                                            .orElse(null)))
                     .execute(connection);
         }
     }

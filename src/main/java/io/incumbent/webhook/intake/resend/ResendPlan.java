@@ -71,11 +71,10 @@ public final class ResendPlan {
      * @param incoming the ID that each request of this transaction gets if it is inserted
      */
     void add(Resends resends, List<RecordedRequest> requests, Map<RequestKey, UUID> incoming) {
-        var events =
-                switch (resends) {
-                    case Resends.Scheduled schedule -> matchSchedule(requests, schedule);
-                    case Resends.Unscheduled(var period) -> matchRetries(requests, period);
-                };
+        var events = switch (resends) {
+            case Resends.Scheduled schedule -> matchSchedule(requests, schedule);
+            case Resends.Unscheduled(var period) -> matchRetries(requests, period);
+        };
         var signals = assignExistingSignals(requests, events);
         var newOwners = new ArrayDeque<>(chooseNewOwners(events, incoming, Collections.frequency(signals, null)));
         var inserted = newOwners.stream().map(RecordedRequest::key).collect(Collectors.toSet());

@@ -28,9 +28,10 @@ public final class SignalColumns {
     public static SqlStatement bindContent(SqlStatement insert, List<SignalRow> rows) {
         var bodies = Sql.column(rows, byte[][]::new, row -> row.signal().body().bytes());
         // A text column cannot store NUL.
-        var contentTypes = textColumn(rows, signal -> signal.contentType()
-                .filter(type -> type.indexOf(0) < 0)
-                .orElse(null));
+        var contentTypes = textColumn(
+                rows,
+                signal ->
+                        signal.contentType().filter(type -> type.indexOf(0) < 0).orElse(null));
         var traceparents = textColumn(
                 rows, signal -> signal.trace().map(TraceContext::traceparent).orElse(null));
         var tracestates = textColumn(
@@ -58,9 +59,10 @@ public final class SignalColumns {
     }
 
     public static Object arrivalTimes(List<SignalRow> rows) {
-        return Sql.column(rows, String[]::new, row -> row.arrivedAt()
-                .map(Instant::toString)
-                .orElse(null));
+        return Sql.column(
+                rows,
+                String[]::new,
+                row -> row.arrivedAt().map(Instant::toString).orElse(null));
     }
 
     private static Object textColumn(List<SignalRow> rows, Sql.ColumnExtractor<NewSignal> cell) {

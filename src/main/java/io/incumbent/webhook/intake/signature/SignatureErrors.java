@@ -47,12 +47,11 @@ public final class SignatureErrors {
     static String invalidSignature(SignatureFormat format) {
         var prefix = format.prefix().isEmpty() ? "" : "'" + format.prefix() + "' followed by ";
         var encoding = format.encoding() == Encoding.HEX ? "hex" : "base64";
-        var algorithm =
-                switch (format.algorithm()) {
-                    case SHA1, SHA256, SHA512 -> "HMAC-" + format.algorithm();
-                    case ED25519 -> "Ed25519 signature";
-                    case ECDSA -> "ECDSA signature";
-                };
+        var algorithm = switch (format.algorithm()) {
+            case SHA1, SHA256, SHA512 -> "HMAC-" + format.algorithm();
+            case ED25519 -> "Ed25519 signature";
+            case ECDSA -> "ECDSA signature";
+        };
         return "Invalid signature in %s. Expected %sthe %s-encoded %s of %s."
                 .formatted(
                         describeFirst(format.locations()),

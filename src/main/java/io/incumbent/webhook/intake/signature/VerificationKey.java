@@ -71,8 +71,11 @@ interface VerificationKey {
         /** Parses a raw 32-byte Ed25519 key. */
         static AsymmetricKey ofEd25519(
                 String setting, String text, Encoding keyEncoding, String prefix, Encoding encoding) {
-            var key = parse(setting, "Ed25519", () -> HexFormat.of()
-                    .parseHex(ED25519_X509_HEADER + HexFormat.of().formatHex(keyEncoding.decode(text))));
+            var key = parse(
+                    setting,
+                    "Ed25519",
+                    () -> HexFormat.of()
+                            .parseHex(ED25519_X509_HEADER + HexFormat.of().formatHex(keyEncoding.decode(text))));
             return new AsymmetricKey(key, "Ed25519", prefix, encoding);
         }
 

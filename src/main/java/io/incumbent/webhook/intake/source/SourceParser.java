@@ -25,9 +25,10 @@ final class SourceParser {
     /** @throws ConfigurationException if the scheme is unknown */
     SourceParser(String name, SourcesConfig.Entry config, Map<String, Provider> providers) {
         var prefix = "incumbent.sources." + name + ".";
-        this.provider = config.scheme().map(scheme -> Optional.ofNullable(providers.get(scheme))
-                .orElseThrow(() -> new ConfigurationException(prefix + "scheme is '" + scheme
-                        + "', but it must be one of " + String.join(", ", providers.keySet()))));
+        this.provider = config.scheme()
+                .map(scheme -> Optional.ofNullable(providers.get(scheme))
+                        .orElseThrow(() -> new ConfigurationException(prefix + "scheme is '" + scheme
+                                + "', but it must be one of " + String.join(", ", providers.keySet()))));
         this.config = config;
         this.settings = new SourceSettings(
                 prefix, config, provider.map(Provider::settings).orElse(Map.of()));
@@ -55,13 +56,11 @@ final class SourceParser {
 
     private Credentials credentials(Optional<AuthMethod> authentication) {
         var secrets = Stream.concat(config.secret().stream(), config.secrets().orElse(List.of()).stream());
-        List<Location> locations =
-                switch (authentication.orElseGet(AuthMethod.None::new)) {
-                    case AuthMethod.Signature signature ->
-                        signature.verifier().format().locations();
-                    case AuthMethod.Token token -> token.locations();
-                    case AuthMethod.InBody _, AuthMethod.None _ -> List.of();
-                };
+        List<Location> locations = switch (authentication.orElseGet(AuthMethod.None::new)) {
+            case AuthMethod.Signature signature -> signature.verifier().format().locations();
+            case AuthMethod.Token token -> token.locations();
+            case AuthMethod.InBody _, AuthMethod.None _ -> List.of();
+        };
         return new Credentials(secrets.toList(), locations);
     }
 
@@ -95,12 +94,11 @@ final class SourceParser {
         if (provider.isEmpty()) {
             return settings.key("scheme") + " is not set. Set it to the webhook provider, or to hmac or token.";
         }
-        var behavior =
-                switch (provider.get().kind()) {
-                    case HMAC -> "verifies a signature, not a token";
-                    case TOKEN -> "checks a token, not a signature";
-                    case NONE -> "does not authenticate requests";
-                };
+        var behavior = switch (provider.get().kind()) {
+            case HMAC -> "verifies a signature, not a token";
+            case TOKEN -> "checks a token, not a signature";
+            case NONE -> "does not authenticate requests";
+        };
         return "the scheme '" + provider.get().scheme() + "' " + behavior
                 + ". Remove the setting, or choose another scheme.";
     }

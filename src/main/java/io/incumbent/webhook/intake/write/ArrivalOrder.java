@@ -59,8 +59,12 @@ class ArrivalOrder {
                 .collect(Collectors.toMap(SignalArrival::id, arrival -> arrival, (first, _) -> first))
                 .values());
         BACKDATE.with("signals", Sql.column(earliest, UUID[]::new, SignalArrival::id))
-                .with("arrival_times", Sql.column(earliest, String[]::new, arrival -> arrival.time()
-                        .toString()))
+                .with(
+                        "arrival_times",
+                        Sql.column(
+                                earliest,
+                                String[]::new,
+                                arrival -> arrival.time().toString()))
                 .execute(connection);
     }
 

@@ -70,12 +70,11 @@ class StoredResults {
         if (!LOG.isDebugEnabled()) {
             return;
         }
-        var outcome =
-                switch (stored) {
-                    case Stored.Inserted _, Stored.InsertedVariant _ -> "accepted";
-                    case Stored.SameBody _, Stored.Resent _ -> "is a duplicate";
-                    case Stored.DifferentBody _ -> "has a duplicate key but a different body";
-                };
+        var outcome = switch (stored) {
+            case Stored.Inserted _, Stored.InsertedVariant _ -> "accepted";
+            case Stored.SameBody _, Stored.Resent _ -> "is a duplicate";
+            case Stored.DifferentBody _ -> "has a duplicate key but a different body";
+        };
         LOG.debug(LogMessage.of("signal " + outcome)
                 .with("signal", stored.id())
                 .with("source", signal.source())

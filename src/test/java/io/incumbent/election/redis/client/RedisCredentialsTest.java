@@ -130,9 +130,12 @@ class RedisCredentialsTest {
     }
 
     private static void awaitConnectedTo(Redis client, RedisServer server) {
-        Awaitility.await().atMost(1, TimeUnit.MINUTES).ignoreExceptions().untilAsserted(() -> assertThat(
-                        send(client, Request.cmd(Command.INFO).arg("server")))
-                .contains("tcp_port:" + server.port()));
+        Awaitility.await()
+                .atMost(1, TimeUnit.MINUTES)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(
+                                send(client, Request.cmd(Command.INFO).arg("server")))
+                        .contains("tcp_port:" + server.port()));
     }
 
     private static String send(Redis client, Request request) throws Exception {

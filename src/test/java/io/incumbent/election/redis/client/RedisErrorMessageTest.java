@@ -131,9 +131,10 @@ class RedisErrorMessageTest {
     void suggestsKillingBusyScript() throws InterruptedException {
         boolean valkey = server.withClient(jedis -> jedis.info("server")).contains("valkey_version:");
         server.withClient(jedis -> jedis.configSet("lua-time-limit", "1"));
-        var busyScriptThread = Thread.ofVirtual().start(() -> assertThat(
-                        catchThrowable(() -> server.withClient(jedis -> jedis.eval("while true do end"))))
-                .isInstanceOf(JedisDataException.class));
+        var busyScriptThread = Thread.ofVirtual()
+                .start(() -> assertThat(
+                                catchThrowable(() -> server.withClient(jedis -> jedis.eval("while true do end"))))
+                        .isInstanceOf(JedisDataException.class));
         await().ignoreExceptions()
                 .until(() -> catchThrowable(() -> server.withClient(jedis -> jedis.dbSize())) != null);
 

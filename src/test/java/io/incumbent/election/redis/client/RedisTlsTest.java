@@ -95,8 +95,10 @@ class RedisTlsTest {
         Files.writeString(ca.certificate(), Files.readString(next.certificate()));
         server.restart();
 
-        Awaitility.await().atMost(1, TimeUnit.MINUTES).ignoreExceptions().until(() -> ping(client)
-                .equals("PONG"));
+        Awaitility.await()
+                .atMost(1, TimeUnit.MINUTES)
+                .ignoreExceptions()
+                .until(() -> ping(client).equals("PONG"));
     }
 
     @Test
@@ -143,8 +145,9 @@ class RedisTlsTest {
                     jedis -> jedis.clusterAddSlots(IntStream.range(0, 16_384).toArray()));
             seed.withClient(jedis -> jedis.clusterMeet("127.0.0.1", owner.port()));
             for (var node : List.of(owner, seed)) {
-                Awaitility.await().atMost(1, TimeUnit.MINUTES).until(() -> node.withClient(Jedis::clusterInfo)
-                        .contains("cluster_state:ok"));
+                Awaitility.await()
+                        .atMost(1, TimeUnit.MINUTES)
+                        .until(() -> node.withClient(Jedis::clusterInfo).contains("cluster_state:ok"));
             }
             var options = configure(List.of("rediss://localhost:" + seedPort)).setType(RedisClientType.CLUSTER);
             var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword(""));

@@ -253,8 +253,9 @@ class WrongSentinelTest {
     }
 
     private static void awaitConnectedTo(Redis client, RedisServer server) {
-        await().atMost(30, SECONDS).ignoreExceptions().until(() -> connectionInfo(client)
-                .contains("laddr=127.0.0.1:" + server.port() + " "));
+        await().atMost(30, SECONDS)
+                .ignoreExceptions()
+                .until(() -> connectionInfo(client).contains("laddr=127.0.0.1:" + server.port() + " "));
     }
 
     private static String explain(Redis client) {

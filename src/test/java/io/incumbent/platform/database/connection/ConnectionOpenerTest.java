@@ -62,8 +62,8 @@ class ConnectionOpenerTest {
     }
 
     private static AgroalDataSource singleConnectionPool(String url) throws SQLException {
-        return AgroalDataSource.from(
-                new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(poolConfig -> poolConfig
+        return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                .connectionPoolConfiguration(poolConfig -> poolConfig
                         .maxSize(1)
                         .acquisitionTimeout(Duration.ofMillis(50))
                         .connectionFactoryConfiguration(factoryConfig ->

@@ -118,8 +118,9 @@ class LockedTableTest {
             pool.execute("CREATE TABLE numbers (n int)");
 
             assertThat(pool.execute("INSERT INTO numbers VALUES (1), (2)")).isEqualTo(2);
-            List<Boolean> rows = pool.connections().withConnection(connection -> SqlStatement.of("DELETE FROM numbers")
-                    .query(connection, _ -> true));
+            List<Boolean> rows = pool.connections()
+                    .withConnection(
+                            connection -> SqlStatement.of("DELETE FROM numbers").query(connection, _ -> true));
             assertThat(rows).isEmpty();
         }
     }

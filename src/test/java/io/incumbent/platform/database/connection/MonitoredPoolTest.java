@@ -77,8 +77,8 @@ class MonitoredPoolTest {
     private static AgroalDataSource newDataSource() throws SQLException {
         return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
                 .metricsEnabled()
-                .connectionPoolConfiguration(
-                        pool -> pool.maxSize(3).connectionFactoryConfiguration(factory -> factory.jdbcUrl(
+                .connectionPoolConfiguration(pool -> pool.maxSize(3)
+                        .connectionFactoryConfiguration(factory -> factory.jdbcUrl(
                                         PostgresServer.shared().url())
                                 .principal(new NamePrincipal(PostgresServer.USER)))));
     }

@@ -19,8 +19,8 @@ import java.util.Optional;
 record SessionPool(AgroalDataSource dataSource, ConnectionPool connections) implements AutoCloseable {
 
     static SessionPool open(String url, Duration statementTimeout) throws SQLException {
-        var dataSource = AgroalDataSource.from(
-                new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(pool -> pool.maxSize(1)
+        var dataSource = AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                .connectionPoolConfiguration(pool -> pool.maxSize(1)
                         .exceptionSorter(new PostgreSQLExceptionSorter())
                         .connectionFactoryConfiguration(factory -> factory.jdbcUrl(url)
                                 .connectionProviderClass(LoginDriver.class)

@@ -183,11 +183,12 @@ class DatabaseErrorMessageTest {
             try (var _ = unresponsiveServer.accept()) {
                 thread.interrupt();
 
-                assertThatThrownBy(connectTask::get).satisfies(error -> assertThat(
-                                explain(url, "me", (Exception) error).text())
-                        .startsWith("PostgreSQL did not respond in time")
-                        .contains("Interrupted while attempting to connect")
-                        .doesNotContain("unusual"));
+                assertThatThrownBy(connectTask::get)
+                        .satisfies(error -> assertThat(
+                                        explain(url, "me", (Exception) error).text())
+                                .startsWith("PostgreSQL did not respond in time")
+                                .contains("Interrupted while attempting to connect")
+                                .doesNotContain("unusual"));
             }
         }
     }
@@ -255,10 +256,12 @@ class DatabaseErrorMessageTest {
     void doesNotReportPoolTimeoutAsNetworkError() throws SQLException {
         try (var pool = TestCoordinator.pool(server.url(), DataSourceImplementation.AGROAL, 1);
                 var _ = pool.getConnection()) {
-            assertThatThrownBy(pool::getConnection).isInstanceOfSatisfying(SQLException.class, e -> assertThat(
-                            explain(server.url(), "postgres", e).text())
-                    .startsWith("Timed out waiting for a PostgreSQL connection")
-                    .contains(" key=incumbent.database.url"));
+            assertThatThrownBy(pool::getConnection)
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            e -> assertThat(explain(server.url(), "postgres", e).text())
+                                    .startsWith("Timed out waiting for a PostgreSQL connection")
+                                    .contains(" key=incumbent.database.url"));
         }
     }
 

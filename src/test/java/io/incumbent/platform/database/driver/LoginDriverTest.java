@@ -276,9 +276,10 @@ class LoginDriverTest {
     void namesUrlAsSourceOfRejectedPassword() {
         var uri = postgres.expand("postgres://first:hunter2 x@HOST/postgres");
 
-        assertThatThrownBy(() -> query(uri, Map.of(), "user")).satisfies(error -> assertThat(explain(uri, error))
-                .contains("authentication failed", "key=incumbent.database.url ")
-                .doesNotContain("hunter2", "whitespace"));
+        assertThatThrownBy(() -> query(uri, Map.of(), "user"))
+                .satisfies(error -> assertThat(explain(uri, error))
+                        .contains("authentication failed", "key=incumbent.database.url ")
+                        .doesNotContain("hunter2", "whitespace"));
     }
 
     @ParameterizedTest

@@ -187,8 +187,9 @@ abstract class InspectorFixture {
     }
 
     void awaitRows(String query, String... expected) {
-        await().atMost(TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(rows(query))
-                .containsExactly(expected));
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(rows(query)).containsExactly(expected));
     }
 
     List<String> rows(String query) {

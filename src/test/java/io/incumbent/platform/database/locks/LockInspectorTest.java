@@ -237,8 +237,9 @@ class LockInspectorTest extends InspectorFixture {
         stalled(APPLICATION, "BEGIN", "SET LOCAL synchronous_commit = on", insert)
                 .send("COMMIT");
 
-        await().atMost(TIMEOUT).pollInSameThread().until(() -> LockHolders.read(instance, "orders")
-                .isEmpty());
+        await().atMost(TIMEOUT)
+                .pollInSameThread()
+                .until(() -> LockHolders.read(instance, "orders").isEmpty());
 
         administer("CREATE ROLE signaler LOGIN IN ROLE incumbent, pg_signal_backend");
         var advice = LockHolder.diagnosis(hidden.pid()).fix();

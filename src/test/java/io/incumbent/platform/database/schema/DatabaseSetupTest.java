@@ -320,10 +320,11 @@ class DatabaseSetupTest {
         try (var log = new LogCapture(SchemaCheck.class)) {
             newMigratedDatabase();
 
-            assertThat(log.lines()).anySatisfy(line -> assertThat(line)
-                    .startsWith("WARN PostgreSQL may lose committed transactions")
-                    .contains("ALTER SYSTEM SET fsync = on")
-                    .endsWith(" key=fsync value=off"));
+            assertThat(log.lines())
+                    .anySatisfy(line -> assertThat(line)
+                            .startsWith("WARN PostgreSQL may lose committed transactions")
+                            .contains("ALTER SYSTEM SET fsync = on")
+                            .endsWith(" key=fsync value=off"));
         }
     }
 

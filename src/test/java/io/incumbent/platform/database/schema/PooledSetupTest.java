@@ -37,8 +37,9 @@ class PooledSetupTest {
                     .isEmpty();
             var holder = "held by pid=" + SchemaSnapshot.backendPid(directInstance);
             try (var setups = ConcurrentSetups.start(pooled(bouncer, url), 4)) {
-                await().atMost(TIMEOUT).untilAsserted(() -> assertThat(setups.statuses())
-                        .allMatch(status -> status.message().contains(holder)));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(setups.statuses())
+                                .allMatch(status -> status.message().contains(holder)));
 
                 directInstance.createStatement().execute("SELECT pg_advisory_unlock_all()");
 

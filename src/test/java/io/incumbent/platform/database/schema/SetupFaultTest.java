@@ -170,8 +170,8 @@ class SetupFaultTest {
         }
 
         private <T> T proxy(Class<T> type, Object target, Connection connection) {
-            return type.cast(
-                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            return type.cast(Proxy.newProxyInstance(
+                    type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                         Object result;
                         try {
                             result = method.invoke(target, arguments);

@@ -507,8 +507,9 @@ class HttpDeliveryTest {
 
         for (int i = 0; i < 3; i++) {
             assertThat(deliver(delivery, signal(1, "k")))
-                    .isInstanceOfSatisfying(Outcome.Failed.class, failed -> assertThat(failed.detail())
-                            .contains("nobody foresaw this"));
+                    .isInstanceOfSatisfying(
+                            Outcome.Failed.class,
+                            failed -> assertThat(failed.detail()).contains("nobody foresaw this"));
         }
     }
 

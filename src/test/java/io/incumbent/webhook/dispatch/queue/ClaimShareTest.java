@@ -105,8 +105,9 @@ class ClaimShareTest {
         assertThat(claim(fourSignalRequest.withSources(SourceSelection.except(List.of("a", "b")))))
                 .hasSize(4)
                 .allMatch(signal -> signal.source().equals("c"));
-        assertThat(claim(ClaimRequest.of(12))).hasSize(4).allMatch(signal -> signal.source()
-                .equals("b"));
+        assertThat(claim(ClaimRequest.of(12)))
+                .hasSize(4)
+                .allMatch(signal -> signal.source().equals("b"));
     }
 
     /** Unquoted, {@code NULL} is a null element in an array literal. It is also a valid source name. */

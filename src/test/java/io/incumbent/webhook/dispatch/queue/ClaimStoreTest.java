@@ -374,8 +374,9 @@ class ClaimStoreTest {
                 .as("the deposed leader is fenced out although its trust has not expired")
                 .isInstanceOf(ClaimResult.NotLeader.class);
         assertThat(queue.statusCounts()).isEqualTo("PROCESSING=1 QUEUED=2");
-        assertThat(claim(second, 3)).hasSize(2).allMatch(signal -> signal.term()
-                .equals(second.fenced().term()));
+        assertThat(claim(second, 3))
+                .hasSize(2)
+                .allMatch(signal -> signal.term().equals(second.fenced().term()));
     }
 
     @Test

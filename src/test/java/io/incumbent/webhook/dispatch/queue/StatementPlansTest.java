@@ -66,9 +66,10 @@ class StatementPlansTest {
                         "select_held_claims")
                 .map(name -> SqlStatement.load("webhook/claimed_signals.sql", name));
 
-        assertThat(statements).allSatisfy(statement -> assertThat(explain(statement))
-                .anyMatch(line -> line.contains("signal = "))
-                .noneMatch(line -> QUADRATIC_JOIN.matcher(line).find()));
+        assertThat(statements)
+                .allSatisfy(statement -> assertThat(explain(statement))
+                        .anyMatch(line -> line.contains("signal = "))
+                        .noneMatch(line -> QUADRATIC_JOIN.matcher(line).find()));
     }
 
     @Test

@@ -30,9 +30,11 @@ class ResentAlertsTest {
         assertThat(send(group.a, "buy")).isEqualTo(new Unavailable());
         group.advance(seconds);
 
-        assertThat(send(group.b, "buy")).isInstanceOfSatisfying(Duplicate.class, duplicate -> assertThat(
-                        group.leader.rows("SELECT id FROM signals"))
-                .containsExactly(duplicate.id().toString()));
+        assertThat(send(group.b, "buy"))
+                .isInstanceOfSatisfying(
+                        Duplicate.class,
+                        duplicate -> assertThat(group.leader.rows("SELECT id FROM signals"))
+                                .containsExactly(duplicate.id().toString()));
         group.advance(5);
         assertThat(send(group.b, "buy")).isInstanceOf(Accepted.class);
     }

@@ -150,18 +150,17 @@ class CanonicalJsonTest {
         static final Object NULL = "null".chars().boxed().toList();
 
         static String write(Object value, RandomGenerator random) {
-            var text =
-                    switch (value) {
-                        case Object candidate when candidate.equals(NULL) -> "null";
-                        case BigDecimal number -> number(number, random);
-                        case String string -> string(string, random);
-                        case List<?> list ->
-                            list.stream()
-                                    .map(item -> write(item, random))
-                                    .collect(Collectors.joining(",", "[", whitespace(random) + "]"));
-                        case Map<?, ?> map -> object(map, random);
-                        default -> String.valueOf(value);
-                    };
+            var text = switch (value) {
+                case Object candidate when candidate.equals(NULL) -> "null";
+                case BigDecimal number -> number(number, random);
+                case String string -> string(string, random);
+                case List<?> list ->
+                    list.stream()
+                            .map(item -> write(item, random))
+                            .collect(Collectors.joining(",", "[", whitespace(random) + "]"));
+                case Map<?, ?> map -> object(map, random);
+                default -> String.valueOf(value);
+            };
             return whitespace(random) + text + whitespace(random);
         }
 

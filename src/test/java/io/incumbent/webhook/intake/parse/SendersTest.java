@@ -253,8 +253,9 @@ class SendersTest {
                 assertThat(actual.body()).isEqualTo(expected.getString("body"));
             }
             assertThat(actual.headers().get("Content-Type")).isEqualTo(expected.getString("contentType"));
-            expected.getJsonObject("headers", new JsonObject()).forEach(header -> assertThat(actual.headers())
-                    .containsEntry(header.getKey(), (String) header.getValue()));
+            expected.getJsonObject("headers", new JsonObject())
+                    .forEach(header ->
+                            assertThat(actual.headers()).containsEntry(header.getKey(), (String) header.getValue()));
         });
     }
 

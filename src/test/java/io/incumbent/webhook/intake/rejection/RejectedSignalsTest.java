@@ -86,10 +86,12 @@ class RejectedSignalsTest {
             rejections.record(parseAndReject("{\"password\": hunter2}", Map.of()), sender);
             rejections.record(parseAndReject("{}", bearerSettings), sender);
 
-            assertThat(log.lines()).hasSize(2).allSatisfy(line -> assertThat(line)
-                    .contains("source=\"a' reason=b?,xx", "forwardedFor=\"1.2.3.4??WARN\"")
-                    .hasSizeLessThan(1000)
-                    .doesNotContain("hunter2", "wrong-horse", "\n"));
+            assertThat(log.lines())
+                    .hasSize(2)
+                    .allSatisfy(line -> assertThat(line)
+                            .contains("source=\"a' reason=b?,xx", "forwardedFor=\"1.2.3.4??WARN\"")
+                            .hasSizeLessThan(1000)
+                            .doesNotContain("hunter2", "wrong-horse", "\n"));
         }
     }
 

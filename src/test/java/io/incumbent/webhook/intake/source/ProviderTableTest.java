@@ -71,8 +71,9 @@ class ProviderTableTest {
 
     @Test
     void neverIdentifiesBatchByOneElement() {
-        assertThat(providers().flatMap(provider -> Stream.of("id", "secret-pointer")
-                        .map(name -> provider.settings().getOrDefault(name, ""))))
+        assertThat(providers()
+                        .flatMap(provider -> Stream.of("id", "secret-pointer")
+                                .map(name -> provider.settings().getOrDefault(name, ""))))
                 .noneMatch(location -> location.matches(".*/[0-9]+(/.*)?"));
     }
 

@@ -215,9 +215,11 @@ class IntakeTest {
                 new SignalIds().next(),
                 SignalRequests.parseValid(SignalRequests.parser(Map.of()), IntakeFixture.request("k", "{}")));
 
-        assertThatThrownBy(() -> instanceA.connections().withConnection(connection -> new IdempotentInsert(
-                                identity, new BodyKeyUses(identity, IntakeFixture.config(Map.of())))
-                        .store(connection, List.of(row), Optional.empty())))
+        assertThatThrownBy(() -> instanceA
+                        .connections()
+                        .withConnection(connection -> new IdempotentInsert(
+                                        identity, new BodyKeyUses(identity, IntakeFixture.config(Map.of())))
+                                .store(connection, List.of(row), Optional.empty())))
                 .isInstanceOf(SQLTransientException.class)
                 .hasMessageContaining("until it is registered");
         assertThat(instanceA.rows("SELECT count(*) FROM signals")).containsExactly("0");
@@ -378,8 +380,9 @@ class IntakeTest {
         instanceB.beginHandover();
         var stored = IntakeFixture.of(instanceB, Map.of()).sendAndWait("k", "{}");
 
-        assertThat(stored).isInstanceOfSatisfying(Accepted.class, accepted -> assertThat(accepted.term())
-                .isEmpty());
+        assertThat(stored)
+                .isInstanceOfSatisfying(
+                        Accepted.class, accepted -> assertThat(accepted.term()).isEmpty());
         assertThat(IntakeFixture.of(instanceA, Map.of()).sendAndWait("k", "{}"))
                 .as("the leader recognizes a retry")
                 .isInstanceOf(Duplicate.class);
@@ -427,8 +430,9 @@ class IntakeTest {
 
             assertThat(first.get(60, TimeUnit.SECONDS)).isInstanceOf(Accepted.class);
             assertThat(invalidResponse.get(60, TimeUnit.SECONDS)).isInstanceOf(InvalidRequest.Malformed.class);
-            assertThat(validResponses).allSatisfy(response -> assertThat(response.get(60, TimeUnit.SECONDS))
-                    .isInstanceOf(Accepted.class));
+            assertThat(validResponses)
+                    .allSatisfy(response ->
+                            assertThat(response.get(60, TimeUnit.SECONDS)).isInstanceOf(Accepted.class));
             assertThat(fixture.meters.get("incumbent.signals.group").summary().max())
                     .isEqualTo(11);
         } finally {

@@ -88,8 +88,9 @@ final class BatchRun {
             case JPA_FLUSH -> entities.flush();
             case PUBLISH -> framework.publish(new Framework.Payment(() -> payments.add("paid " + name)));
             case DEFER_INSERT ->
-                framework.deferredWrites().add(() -> entities.unwrap(Session.class)
-                        .doWork(it -> insert(it, name)));
+                framework
+                        .deferredWrites()
+                        .add(() -> entities.unwrap(Session.class).doWork(it -> insert(it, name)));
             case FLUSH_DEFERRED -> {
                 framework.deferredWrites().forEach(Runnable::run);
                 framework.deferredWrites().clear();

@@ -46,9 +46,10 @@ final class OpenTransaction implements JoinableTransaction {
 
     /** Returns the transaction that JdbcTemplate would use on this thread, if its manager is tracked. */
     static Optional<OpenTransaction> on(DataSource dataSource) {
-        return boundConnection(dataSource).flatMap(holder -> TrackedManager.openTransactions().stream()
-                .filter(it -> it.uses(holder))
-                .findFirst());
+        return boundConnection(dataSource)
+                .flatMap(holder -> TrackedManager.openTransactions().stream()
+                        .filter(it -> it.uses(holder))
+                        .findFirst());
     }
 
     TrackedManager manager() {

@@ -96,8 +96,9 @@ class JoinedWorkTest extends JoinedWorkScenarios {
         var paid = new AtomicBoolean();
         assertThatThrownBy(() -> template(kind).executeWithoutResult(status -> {
                     new JdbcTemplate(dataSource).update("INSERT INTO invoice VALUES ('earlier')");
-                    deferredWrites().add(() -> assertThat(failAfter(connection -> pay(paid)))
-                            .hasStackTraceContaining(ADVICE));
+                    deferredWrites()
+                            .add(() -> assertThat(failAfter(connection -> pay(paid)))
+                                    .hasStackTraceContaining(ADVICE));
                 }))
                 .isInstanceOf(UnexpectedRollbackException.class);
         assertThat(takeInvoices(dataSource)).isEmpty();

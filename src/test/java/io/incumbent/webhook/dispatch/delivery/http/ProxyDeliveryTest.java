@@ -63,9 +63,10 @@ class ProxyDeliveryTest {
                     .asString()
                     .startsWith("CONNECT " + host + ":443 HTTP/1.1\r\n")
                     .matches(PROXY_AUTHORIZATION);
-            assertThat(targetRequests).hasSize(2).allSatisfy(head -> assertThat(head)
-                    .startsWith("POST /a HTTP/1.1")
-                    .doesNotContainIgnoringCase("proxy"));
+            assertThat(targetRequests)
+                    .hasSize(2)
+                    .allSatisfy(head ->
+                            assertThat(head).startsWith("POST /a HTTP/1.1").doesNotContainIgnoringCase("proxy"));
         }
     }
 
