@@ -21,6 +21,7 @@ import org.hibernate.type.descriptor.java.spi.FormatMapperBasedJavaType;
 import org.jspecify.annotations.Nullable;
 
 /** Makes deep copies of attribute values, and compares values with them. It never loads anything. */
+@SuppressWarnings("ReferenceEquality") // Hibernate tracks its objects by identity.
 record AttributeCopies(SessionImplementor session) {
 
     /** The copy of an embeddable or a collection. Any other value is copied by its Hibernate type. */

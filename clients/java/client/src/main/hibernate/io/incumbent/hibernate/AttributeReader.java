@@ -18,6 +18,7 @@ import org.hibernate.persister.entity.EntityPersister;
  *
  * @param sameFields has the type {@code (Object entity, Object[] values) boolean}
  */
+@SuppressWarnings("ReferenceEquality") // Hibernate tracks its objects by identity.
 record AttributeReader(EntityPersister persister, Optional<MethodHandle> sameFields) {
 
     /** The handles outlive a transaction, so that they stay compiled. */

@@ -10,6 +10,7 @@ import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable copy of a managed entity's attributes, and of what Hibernate knows about its row. */
+@SuppressWarnings("ReferenceEquality") // Hibernate tracks its objects by identity.
 final class EntityState {
 
     private final Object entity;

@@ -15,6 +15,7 @@ import org.hibernate.resource.transaction.internal.SynchronizationRegistryStanda
  *
  * @param entities the loaded entities, in the order in which they entered the session
  */
+@SuppressWarnings("ReferenceEquality") // Hibernate tracks its objects by identity.
 record SessionSnapshot(
         SessionImplementor session,
         SessionActivity activity,

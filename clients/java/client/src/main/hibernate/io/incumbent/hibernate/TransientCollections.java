@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /** The unmapped collections of an entity class. They commonly hold domain events, which the next save publishes. */
@@ -44,7 +45,7 @@ record TransientCollections(List<Field> fields) {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
-        return elements;
+        return Collections.unmodifiableList(elements); // An element can be null.
     }
 
     private static boolean isTransientCollection(Field field) {

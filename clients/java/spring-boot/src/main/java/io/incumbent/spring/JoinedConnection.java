@@ -20,6 +20,7 @@ record JoinedConnection(Connection target, Rollback rollback) implements Invocat
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         var name = method.getName();
         if (name.equals("rollback") && method.getParameterCount() == 0) {

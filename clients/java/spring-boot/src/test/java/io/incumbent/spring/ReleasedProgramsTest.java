@@ -84,7 +84,7 @@ class ReleasedProgramsTest {
                 program.runForTenant();
                 returned.incrementAndGet();
             };
-            var unused = context.getBean(TaskScheduler.class).schedule(task, Instant.now());
+            var _ = context.getBean(TaskScheduler.class).schedule(task, Instant.now());
         }
         await().atMost(RealInstance.TIMEOUT).until(() -> returned.get() == 3);
         assertThat(running).hasValue(3);
@@ -117,7 +117,7 @@ class ReleasedProgramsTest {
     void itemsAreIndependentWithAManagerThatIsNotABean() throws SQLException {
         new TransactionTemplate(new DataSourceTransactionManager(dataSource)).executeWithoutResult(status -> {
             for (var item : List.of("a", "a", "b")) {
-                var unused = catchThrowable(() -> fenced(dataSource, connection -> insert(connection, item)));
+                var _ = catchThrowable(() -> fenced(dataSource, connection -> insert(connection, item)));
             }
         });
         assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
