@@ -115,7 +115,7 @@ class SlowLinkTest {
         await().atMost(1, MINUTES)
                 .until(() -> !direct.queryColumn(LASTING_TRANSACTIONS).isEmpty());
 
-        link.dropConnections();
+        direct.execute("SELECT pg_terminate_backend(pid) FROM (" + LASTING_TRANSACTIONS + ") lasting");
         link.limitRate(UNLIMITED);
 
         var signal = claim.get().getFirst();
