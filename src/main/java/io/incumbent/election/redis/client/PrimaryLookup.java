@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * report only after the reported server has confirmed that it is a primary.
  *
  * <p>A former primary that has missed the failover confirms that too. The lookup therefore also queries the other
- * Sentinels, and rejects a report if one of theirs has a later epoch. It waits for them only before a change of server,
- * so a silent Sentinel delays no other request.
+ * Sentinels, and prefers a working primary that most of them report. Without such a majority, it rejects a report if
+ * one of theirs has a later epoch. It waits for them only before a change of server, so a silent Sentinel delays no
+ * other request.
  */
 final class PrimaryLookup {
 
@@ -93,9 +95,34 @@ final class PrimaryLookup {
     private Future<Void> verify(Report report) {
         return checkRole(report)
                 .compose(_ -> isCurrent(report.url()) ? Future.<Void>succeededFuture() : othersQueried.future())
-                .compose(_ -> isSuperseded(report)
-                        ? Future.failedFuture("Sentinel reports the former primary " + report.server())
+                .compose(_ -> isOverruled(report))
+                .compose(overruled -> overruled
+                        ? Future.failedFuture("other Sentinels contradict the primary " + report.server())
                         : Future.succeededFuture());
+    }
+
+    /** For a moment after a failover, most Sentinels can still report a server that has become a replica. */
+    private Future<Boolean> isOverruled(Report report) {
+        var majority = majorityReport();
+        if (majority.isEmpty()) {
+            return Future.succeededFuture(isSuperseded(report));
+        }
+        return majority.get().server().equals(report.server())
+                ? Future.succeededFuture(false)
+                : checkRole(majority.get()).transform(result -> Future.succeededFuture(result.succeeded()));
+    }
+
+    /** Returns a report of the server that more than half of the Sentinels consider a working primary. */
+    private Optional<Report> majorityReport() {
+        return sentinels.stream()
+                .flatMap(sentinel -> sentinel.latestReport().stream())
+                .filter(report -> report.view().map(Sentinel.View::primaryUp).orElse(true))
+                .collect(Collectors.groupingBy(Report::server))
+                .values()
+                .stream()
+                .filter(reports -> 2 * reports.size() > sentinels.size())
+                .map(List::getFirst)
+                .findAny();
     }
 
     private boolean isSuperseded(Report report) {

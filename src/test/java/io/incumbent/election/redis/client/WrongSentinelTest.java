@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.params.ClientKillParams;
 
 /** Tests a failover after which one Sentinel reports the new primary, and the first one in the list does not. */
@@ -135,6 +136,25 @@ class WrongSentinelTest {
         former.stop();
 
         awaitConnectedTo(connect(first, second), promoted);
+    }
+
+    /** The first Sentinel monitors an unrelated server under the same name. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50})
+    void followsMajorityWhateverTheEpoch(int wrongEpoch) throws Exception {
+        firstTarget.set(startSentinel(promoted, wrongEpoch).port());
+        try (var third = new TcpProxy(startSentinel(former, 1).port())) {
+            awaitConnectedTo(connect(first, second, third), former);
+        }
+    }
+
+    @Test
+    void leavesMajorityWhoseServerHasBecomeReplica() throws Exception {
+        firstTarget.set(startSentinel(promoted, 2).port());
+        former.withClient(jedis -> jedis.slaveof("127.0.0.1", garbage.port()));
+        try (var third = new TcpProxy(outdated.port())) {
+            awaitConnectedTo(connect(second, third, first), promoted);
+        }
     }
 
     @Test
