@@ -37,7 +37,8 @@ cooldown AS (
                           AND later.lost_reason IS DISTINCT FROM 'unverified')),
 standbys AS (
     SELECT coalesce(array_agg(m.instance), '{}') AS instances,
-           coalesce(array_agg(coalesce(m.priority, 0)), '{}') AS priorities
+           coalesce(array_agg(coalesce(m.priority, 0)), '{}') AS priorities,
+           bool_or(m.store_error = 'locked') AS locked
       FROM instance_metadata m
      WHERE m.group_name = :group_name AND m.instance <> :instance AND m.candidacy = 'standing'
        AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl
@@ -75,7 +76,8 @@ SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', f
        cooldown.millis AS cooldown_millis,
        o.id, o.term, o.instance AS successor,
        o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
-       standbys.instances AS standby_instances, standbys.priorities AS standby_priorities, failures.*,
+       standbys.instances AS standby_instances, standbys.priorities AS standby_priorities,
+       standbys.locked AS standby_is_locked, failures.*,
        l.instance = :instance AS holds_term, members.*,
        CASE WHEN :lists_members AND l.instance = :instance
             THEN (SELECT max(redis_replicas) FROM instance_metadata WHERE group_name = :group_name)

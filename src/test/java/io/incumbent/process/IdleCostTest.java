@@ -85,6 +85,7 @@ class IdleCostTest {
             cluster.start(namedInstanceSettings(database, "two"));
             var leader = cluster.awaitLeader();
             var standby = cluster.others(leader).getFirst();
+            cluster.start(namedInstanceSettings(database, "zero")); // A second standby, whose ID sorts last.
             var dispatcher = startIdleDispatcher(cluster, database);
             assertWithinBudgets(
                     cluster, leader, standby, dispatcher, redisLog, new StatementLog(directory.resolve("sql")));
@@ -131,6 +132,7 @@ class IdleCostTest {
         redisLog.reset();
         var leaderSql = new StatementCounter(statements, nameOf(leaderId));
         var standbySql = new StatementCounter(statements, nameOf(standbyId));
+        var secondStandbySql = new StatementCounter(statements, "zero");
         var dispatcherSql = new StatementCounter(statements, "three");
         var standbyCpu = new ProcessCpuTime(standby.pid());
         var dispatcherCpu = new ProcessCpuTime(dispatcher.pid());
@@ -146,6 +148,7 @@ class IdleCostTest {
         var sampleTransactions = List.of(leaderSql.of(ROLLBACK), standbySql.of(ROLLBACK));
         var workSamples = List.of(leaderSql.of(WORK_SAMPLE), standbySql.of(WORK_SAMPLE));
         var inspections = List.of(leaderSql.of(LOCK_INSPECTION), standbySql.of(LOCK_INSPECTION));
+        long secondStandbyInspections = secondStandbySql.of(LOCK_INSPECTION);
         long dispatcherStatements = dispatcherSql.all();
         var elapsed = leaderCpu.elapsed();
         var cpuPercentages = List.of(leaderCpu.percent(), standbyCpu.percent(), dispatcherCpu.percent());
@@ -171,11 +174,13 @@ class IdleCostTest {
         assertThat(workSamples).allSatisfy(count -> assertThat(count).isBetween(1L, maxSamples));
         // An inspection that meets a transaction in progress is followed by an earlier one.
         assertThat(inspections).allSatisfy(count -> assertThat(count).isBetween(1L, 2 * maxRenewals));
+        // A second standby inspects only until its first poll, and when a renewal is late.
+        assertThat(secondStandbyInspections).isLessThan(RENEWALS_TO_MEASURE / 2);
         assertThat(standbySql.of(SAMPLE)).isZero();
         assertThat(standbyCommands).isBetween(1L, maxRenewals);
         // The standby reads the term after each rejected bid.
         assertThat(standbyStatements).isBetween(1L, maxStatements);
-        assertThat(leaseReads).isLessThanOrEqualTo(3 * (renewals / 10 + 1));
+        assertThat(leaseReads).isLessThanOrEqualTo(4 * (renewals / 10 + 1));
         // Two concurrent calls can cause one additional connection to be opened.
         assertThat(redisLog.nonScriptCommands())
                 .hasSizeLessThanOrEqualTo(2)

@@ -143,6 +143,9 @@ public final class TestCoordinator implements AutoCloseable {
                 timing,
                 TestConfig.of(FenceConfig.class, settings)::limit,
                 TestConfig.of(SchemaConfig.class, settings),
+                () -> {
+                    throw new IllegalStateException("the watch is not started");
+                },
                 ticker,
                 loops);
         var storeBeans = new StoreBeans(config, identity, timing, ticker);

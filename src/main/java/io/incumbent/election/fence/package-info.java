@@ -8,8 +8,8 @@
  * defenses:
  *
  * <ul>
- *   <li>{@code LockWatch} runs {@code LockInspector} on every instance, which terminates such a backend. It recognizes
- *       a transaction only by its locks.
+ *   <li>{@code LockWatch} runs {@code LockInspector}, which terminates such a backend. It recognizes a transaction
+ *       only by its locks.
  *   <li>Large bodies travel outside the fence lock. A {@code FencedUpload} checks the term last, and
  *       {@code LargeBodies} reads the bodies after the claim of their signals has committed.
  *   <li>Instances cannot terminate a migration that runs under the owner's role. {@code SchemaLock} therefore sends

@@ -1,6 +1,7 @@
 package io.incumbent.election.postgres;
 
 import io.incumbent.election.FenceTimeout;
+import io.incumbent.election.loop.WatchDuty;
 import io.incumbent.election.postgres.ElectionConnections.LeadershipStoreException;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -17,15 +18,17 @@ import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
+import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Runs the {@link LockInspector} on every instance. A transaction of a lost host keeps its locks and could delay the
- * failover, so it must be terminated before the host's term expires. The {@link #timeBudget} for that has two parts:
- * one inspection {@link #interval}, to notice the transaction, and the time for which the transaction may stall. That
- * time is the <em>fence limit</em> for a fenced transaction, and the {@link #writeLimit} for an unfenced write.
+ * Runs the {@link LockInspector} while this instance has the {@link WatchDuty}. A transaction of a lost host keeps its
+ * locks and could delay the failover, so it must be terminated before the host's term expires. The {@link #timeBudget}
+ * for that has two parts: one inspection {@link #interval}, to notice the transaction, and the time for which the
+ * transaction may stall. That time is the <em>fence limit</em> for a fenced transaction, and the {@link #writeLimit}
+ * for an unfenced write.
  */
 @Singleton
 public final class LockWatch {
@@ -34,8 +37,10 @@ public final class LockWatch {
 
     private final ElectionConnections connections;
     private final DatabaseReadiness database;
+    private final Provider<WatchDuty> duty;
     private final Ticker ticker;
     private final Duration interval;
+    private final Duration lead;
     private final Duration retryDelay;
     private final LockInspector inspector;
     private final Loop loop;
@@ -44,6 +49,7 @@ public final class LockWatch {
     private volatile Optional<LockHolder> blocker = Optional.empty();
     private volatile boolean stopped;
 
+    /** @param duty is created with the election, which needs this class */
     public LockWatch(
             ElectionConnections connections,
             DatabaseReadiness database,
@@ -51,12 +57,15 @@ public final class LockWatch {
             Timing timing,
             FenceTimeout fence,
             SchemaConfig schema,
+            Provider<WatchDuty> duty,
             Ticker ticker,
             Loops loops) {
         this.connections = connections;
         this.database = database;
+        this.duty = duty;
         this.ticker = ticker;
         this.interval = interval(timing, fence.limit());
+        this.lead = writeLimit(timing, fence.limit()).plus(Timing.TAKEOVER_ALLOWANCE);
         this.retryDelay = Durations.max(timing.callTimeout(), LockInspector.SHORT_INTERVAL);
         var limits = StallLimits.forInstance(
                 fence.limit(), writeLimit(timing, fence.limit()), LockTimeouts.stallLimit(schema, timing.trust()));
@@ -102,6 +111,11 @@ public final class LockWatch {
         // A stall that has only just begun is overlooked, and must still be noticed within the interval. The shorter
         // period also keeps the inspections from always missing a blocked statement that repeats every renew interval.
         var nextRegularRun = Deadline.after(interval.minus(LockInspector.MIN_WAIT), ticker.nanos());
+        var offDutyUntil = duty.get().beginsAt(lead, ticker.nanos());
+        if (offDutyUntil.isPresent() && blocker.isEmpty()) {
+            delay = offDutyUntil.get().earlier(nextRegularRun).remaining(ticker.nanos());
+            return;
+        }
         try {
             var result = connections.runWithoutQueueing(inspector::inspect);
             blocker = result.blocker();

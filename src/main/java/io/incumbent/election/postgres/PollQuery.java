@@ -101,6 +101,7 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optio
         }
         return new Peers(
                 standbys,
+                row.getBoolean("standby_is_locked"),
                 row.getBoolean("holder_may_resume"),
                 row.getBoolean("awaiting_successor"),
                 row.getBoolean("reserved_for_self"),

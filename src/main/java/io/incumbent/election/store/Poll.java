@@ -27,6 +27,7 @@ public record Poll(
      * What one instance knows about the others from PostgreSQL. All of it is a hint, on which safety does not depend.
      *
      * @param standbys the rank of every other live, eligible instance that does not hold the latest term
+     * @param standbyIsLocked whether one of them reports a lock that blocks its claim
      * @param holderMayResume whether another instance holds the latest term, has not released it, and is eligible
      * @param awaitingSuccessor whether this instance was the last leader and has handed over, but no other instance has
      *     taken over yet
@@ -35,12 +36,13 @@ public record Poll(
      */
     public record Peers(
             Map<String, Rank> standbys,
+            boolean standbyIsLocked,
             boolean holderMayResume,
             boolean awaitingSuccessor,
             boolean reservedForSelf,
             Optional<String> handoverMessage) {
 
-        public static final Peers NONE = new Peers(Map.of(), false, false, false, Optional.empty());
+        public static final Peers NONE = new Peers(Map.of(), false, false, false, false, Optional.empty());
     }
 
     /**

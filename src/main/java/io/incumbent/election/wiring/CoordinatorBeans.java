@@ -18,6 +18,7 @@ import io.incumbent.election.loop.Inbox;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.loop.WatchDuty;
 import io.incumbent.election.monitoring.LeadershipLogConfig;
 import io.incumbent.election.postgres.InstanceHeartbeatConfig;
 import io.incumbent.election.protocol.Timing;
@@ -190,6 +191,12 @@ final class CoordinatorBeans {
     @Singleton
     ProgramFailover programFailover(ElectionComponents election) {
         return election.programFailover();
+    }
+
+    @Produces
+    @Singleton
+    WatchDuty watchDuty(ElectionComponents election) {
+        return election.watchDuty();
     }
 
     @Produces

@@ -37,6 +37,7 @@ import io.incumbent.election.loop.StoreAccess;
 import io.incumbent.election.loop.StoreCheck;
 import io.incumbent.election.loop.TermConfirmation;
 import io.incumbent.election.loop.UnmanagedApplication;
+import io.incumbent.election.loop.WatchDuty;
 import io.incumbent.election.monitoring.LeaderChangeLog;
 import io.incumbent.election.monitoring.LeaderlessMonitor;
 import io.incumbent.election.monitoring.LeadershipLog;
@@ -111,6 +112,7 @@ public final class ElectionFactory {
         var handoverWindow = new HandoverWindow();
 
         // The poll of PostgreSQL and its listeners.
+        var watchDuty = new WatchDuty(identity, currentRole);
         var precedence = new BidPrecedence(timing, advertisement, inbox);
         var failingLeader = new FailingLeader(eligibility, timing, settings.healthBackoff(), threads, handover);
 
@@ -118,7 +120,8 @@ public final class ElectionFactory {
         var programFailover = new FailedProgram(advertisement, timing, access, threads, handover);
         PollListener updateEligibility = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());
         // The first update of the eligibility lets a program start, which needs the standbys of the same poll.
-        var pollListeners = new ArrayList<>(List.of(programFailover, updateEligibility, precedence, failingLeader));
+        var pollListeners =
+                new ArrayList<>(List.of(programFailover, updateEligibility, precedence, failingLeader, watchDuty));
         settings.failbackDelay()
                 .ifPresent(delay -> pollListeners.add(new Failback(delay, timing, advertisement.priority(), handover)));
         var outlook = backend.consents().map(it -> new RideThroughOutlook(timing, it.replicas(), calls, advertisement));
@@ -218,6 +221,7 @@ public final class ElectionFactory {
                 poller,
                 operators,
                 programFailover,
+                watchDuty,
                 new TermConfirmation(ticker, stores, inbox),
                 directory,
                 sessions,
@@ -237,6 +241,7 @@ public final class ElectionFactory {
             GroupPoller poller,
             CommandHandler operators,
             ProgramFailover programFailover,
+            WatchDuty watchDuty,
             TermConfirmation confirmation,
             RuntimeDirectory directory,
             Optional<Sessions> sessions,

@@ -47,6 +47,17 @@ class PollQueryTest {
     }
 
     @Test
+    void reportsWhetherOtherStandbyIsLocked() {
+        var reader = register("reader", 0);
+        register("other", 0);
+        assertThat(peers(reader).standbyIsLocked()).isFalse();
+
+        store.execute("UPDATE instance_metadata SET failing_store = 'postgres', store_error = 'locked'");
+
+        assertThat(peers(reader).standbyIsLocked()).isTrue();
+    }
+
+    @Test
     void newLeaderListsInstancesThatRanBeforeOutage() {
         register("former", 0).claimOrFail(1);
         List.of("cordoned", "long-gone", "long-stopped").forEach(id -> register(id, 0));

@@ -156,6 +156,7 @@ final class FakePeers {
                         stepDowns),
                 new Peers(
                         standbysOf(reader, own == null ? 0 : own.priority()),
+                        /* standbyIsLocked= */ false,
                         otherHolder
                                 .map(store::candidacy)
                                 .filter(Set.of(Candidacy.STANDING, "cordoned", "backoff")::contains)

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Terminates the lock holders that have stalled, and reports a blocker that remains. It is not thread-safe. */
 public final class LockInspector {
@@ -28,7 +29,7 @@ public final class LockInspector {
 
     private final String group;
     private final StallTracker tracker;
-    private final Suspects suspects = new Suspects();
+    private final Suspects suspects;
     private final Ticker ticker;
     private final LogRateLimiter warnings;
     private Optional<String> reportedKey = Optional.empty();
@@ -43,6 +44,8 @@ public final class LockInspector {
     public LockInspector(String group, StallLimits limits, Ticker ticker) {
         this.group = group;
         this.tracker = new StallTracker(limits);
+        this.suspects = new Suspects(
+                limits.of(new LockHolder.Fenced(), /* blocking= */ false).orElse(Duration.ZERO), ticker);
         this.ticker = ticker;
         this.warnings = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
     }
@@ -50,20 +53,18 @@ public final class LockInspector {
     /** Reads the locks only if a backend gives a reason to. The connection must be in autocommit mode. */
     public Result inspect(Connection connection) throws SQLException {
         return unlessDenied(() -> {
-            var current = suspects.poll(connection, tracker.holders(), ticker.nanos());
+            var current = suspects.poll(connection, tracker.holders());
             tracker.forget(holder -> current.stream().noneMatch(suspect -> suspect.pid() == holder.pid()));
-            if (suspects.areInspected(current) && !mustConfirmHolders(current)) {
-                return new Result(Optional.empty(), nextInspection());
-            }
-            var result = readAndTerminate(connection);
+            boolean hasReason = !suspects.areInspected(current) || mustConfirmHolders(current);
+            var blocker = hasReason ? readAndTerminate(connection) : Optional.<LockHolder>empty();
             suspects.markInspected(current);
-            return result;
+            return new Result(blocker, nextInspection());
         });
     }
 
     /** Always reads the locks, so it also finds a session that holds the schema lock outside a transaction. */
     public Result inspectLocks(Connection connection) throws SQLException {
-        return unlessDenied(() -> readAndTerminate(connection));
+        return unlessDenied(() -> new Result(readAndTerminate(connection), nextInspection()));
     }
 
     /** Returns whether a known holder is due to be terminated or reported, or waits at a point not yet recorded. */
@@ -75,11 +76,12 @@ public final class LockInspector {
                         .anyMatch(holder -> current.stream().anyMatch(suspect -> suspect.waitsElsewhereThan(holder)));
     }
 
-    private Result readAndTerminate(Connection connection) throws SQLException {
+    /** Returns a blocker of the next claim that could not be ended. */
+    private Optional<LockHolder> readAndTerminate(Connection connection) throws SQLException {
         var holders = LockHolders.read(connection, group);
         long now = ticker.nanos();
         boolean terminatedAny = false;
-        for (var holder : tracker.observe(holders, now)) {
+        for (var holder : tracker.observe(holders, suspects::waitingSince, now)) {
             if (mayTerminate(connection) && LockHolders.terminate(connection, holder)) {
                 terminatedAny = true;
                 LOG.warn(LogMessage.of("terminated a PostgreSQL session that held a lock while its client was silent")
@@ -87,19 +89,20 @@ public final class LockInspector {
             }
         }
         if (terminatedAny) {
-            return new Result(Optional.empty(), nextInspection());
+            return Optional.empty();
         }
         tracker.claimBlocker(now).or(() -> tracker.blocker(now)).ifPresent(this::reportOnce);
-        return new Result(tracker.claimBlocker(now), nextInspection());
+        return tracker.claimBlocker(now);
     }
 
     private Optional<Deadline> nextInspection() {
-        var nextStall = tracker.nextDeadline();
-        if (tracker.holders().stream().noneMatch(holder -> holder.kind() instanceof LockHolder.Transfer)) {
-            return nextStall;
-        }
-        var soon = Deadline.after(SHORT_INTERVAL, ticker.nanos());
-        return Optional.of(nextStall.map(soon::earlier).orElse(soon));
+        var duringTransfer = tracker.holders().stream()
+                .filter(holder -> holder.kind() instanceof LockHolder.Transfer)
+                .map(_ -> Deadline.after(SHORT_INTERVAL, ticker.nanos()))
+                .findAny();
+        return Stream.of(tracker.nextDeadline(), suspects.nextDue(), duringTransfer)
+                .flatMap(Optional::stream)
+                .reduce(Deadline::earlier);
     }
 
     private boolean mayTerminate(Connection connection) throws SQLException {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ final class StallTracker {
     /**
      * What is known about one transaction.
      *
-     * @param firstSeen when it was first seen with a lock
+     * @param firstSeen when it was first seen with a lock, or in the wait in which it was then seen with one
      * @param unchangedSince when it was last seen to make progress, or was last due for termination
      * @param blocking whether it has ever been in the way. It stays true after the waiting statement has timed out.
      * @param blocksClaim whether it has ever been in the way of a takeover
@@ -34,12 +35,12 @@ final class StallTracker {
     private record Observation(
             LockHolder holder, long firstSeen, long unchangedSince, boolean blocking, boolean blocksClaim) {
 
-        Observation followedBy(LockHolder current, long now) {
+        Observation followedBy(LockHolder current, long waitingSince) {
             boolean unchanged = current.clientWait().equals(holder.clientWait());
             return new Observation(
                     current,
                     firstSeen,
-                    unchanged ? unchangedSince : now,
+                    unchanged ? unchangedSince : waitingSince,
                     blocking || current.hasWaiter() || current.blocksClaim(),
                     blocksClaim || current.blocksClaim());
         }
@@ -60,17 +61,19 @@ final class StallTracker {
      * Records the result of a query, and returns the holders to terminate. Their limit starts over, so a holder that
      * survives termination is returned again only after its limit has elapsed a second time.
      *
+     * @param waitingSince when a holder was first seen in its current wait, if that was before this query
      * @param now a time after the response has arrived
      */
-    List<LockHolder> observe(List<LockHolder> holders, long now) {
+    List<LockHolder> observe(List<LockHolder> holders, Function<LockHolder, Optional<Long>> waitingSince, long now) {
         var next = new HashMap<String, Observation>();
         var stalled = new ArrayList<LockHolder>();
         for (var holder : holders) {
+            long since = waitingSince.apply(holder).orElse(now);
             var seen = observations
                     .getOrDefault(
                             holder.key(),
-                            new Observation(holder, now, now, /* blocking= */ false, /* blocksClaim= */ false))
-                    .followedBy(holder, now);
+                            new Observation(holder, since, since, /* blocking= */ false, /* blocksClaim= */ false))
+                    .followedBy(holder, since);
             if (Deadline.isDue(deadline(seen), now)) {
                 stalled.add(holder);
                 seen = seen.restartedAt(now);

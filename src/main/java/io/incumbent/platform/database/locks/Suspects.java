@@ -1,8 +1,11 @@
 package io.incumbent.platform.database.locks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,11 +39,20 @@ final class Suspects {
         }
     }
 
-    private Map<Suspect, Deadline> dueTimes = Map.of();
+    private final Duration minClientWait;
+    private final Ticker ticker;
+
+    private Map<Suspect, Long> firstSeen = Map.of();
     private List<Suspect> inspected = List.of();
 
+    /** @param minClientWait how long a backend may wait for its client, as applications do, without being a reason */
+    Suspects(Duration minClientWait, Ticker ticker) {
+        this.minClientWait = minClientWait;
+        this.ticker = ticker;
+    }
+
     /** Returns the backends that wait or have a long transaction, and those that one of the holders blocks. */
-    List<Suspect> poll(Connection connection, List<LockHolder> holders, long now) throws SQLException {
+    List<Suspect> poll(Connection connection, List<LockHolder> holders) throws SQLException {
         var query = SELECT.with("min_wait_ms", LockInspector.MIN_WAIT)
                 .with("holders", holders.stream().mapToInt(LockHolder::pid).toArray());
         var all = LockHolders.query(
@@ -51,13 +63,32 @@ final class Suspects {
                         row.getString("key"),
                         row.getBoolean("waiting"),
                         Sql.optionalString(row, "client_wait")));
-        dueTimes = all.stream().distinct().collect(Collectors.toMap(suspect -> suspect, it -> dueTime(it, now)));
-        return all.stream().filter(it -> dueTime(it, now).hasPassed(now)).toList();
+        long now = ticker.nanos();
+        firstSeen = all.stream().distinct().collect(Collectors.toMap(it -> it, it -> firstSeen.getOrDefault(it, now)));
+        return all.stream().filter(it -> dueAt(it).hasPassed(now)).toList();
     }
 
-    private Deadline dueTime(Suspect suspect, long now) {
-        return dueTimes.getOrDefault(
-                suspect, Deadline.after(suspect.waiting() ? Duration.ZERO : LONG_TRANSACTION, now));
+    private Deadline dueAt(Suspect suspect) {
+        var waitLimit = suspect.clientWait().isPresent() ? minClientWait : Duration.ZERO;
+        return Deadline.after(suspect.waiting() ? waitLimit : LONG_TRANSACTION, requireNonNull(firstSeen.get(suspect)));
+    }
+
+    /** Returns when the next wait for a client becomes a reason. */
+    Optional<Deadline> nextDue() {
+        return firstSeen.keySet().stream()
+                .filter(it -> it.clientWait().isPresent() && !inspected.contains(it))
+                .map(this::dueAt)
+                .reduce(Deadline::earlier);
+    }
+
+    /** Returns when a poll first saw the holder in its current wait. It cannot have taken a lock in a later message. */
+    Optional<Long> waitingSince(LockHolder holder) {
+        return firstSeen.entrySet().stream()
+                .filter(it -> it.getKey().pid() == holder.pid()
+                        && it.getKey().clientWait().isPresent()
+                        && !it.getKey().waitsElsewhereThan(holder))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     boolean areInspected(List<Suspect> suspects) {

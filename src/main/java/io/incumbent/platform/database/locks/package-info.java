@@ -3,7 +3,7 @@
  * stop between any two packets, and PostgreSQL's timeouts do not end a backend in the middle of a request or a
  * response.
  *
- * <p>Start with {@code LockInspector}, which {@code LockWatch} in {@code election.postgres} runs on every instance. If
+ * <p>Start with {@code LockInspector}, which {@code LockWatch} in {@code election.postgres} runs. If
  * {@code Suspects} finds a reason, it reads the {@code LockHolders}, and {@code StallTracker} decides which of them
  * have exceeded their {@code StallLimits}.
  *

@@ -102,8 +102,16 @@ class BlockersTest extends InspectorFixture {
         inspectAfter(ofHours(1));
         assertThat(reads).hasValue(0);
 
-        int pid = stalled(APPLICATION, WRITE_ROW).pid();
-        inspectAfter(Duration.ZERO);
+        var application = stalled(APPLICATION, WRITE_ROW);
+        int pid = application.pid();
+        for (int i = 0; i < 3; i++) {
+            application.execute("SELECT");
+            awaitWait(pid, "ClientRead");
+            inspectAfter(Duration.ZERO);
+            inspectAfter(FENCE_LIMIT.minusMillis(1));
+        }
+        assertThat(reads).as("after brief waits for the client").hasValue(0);
+        inspectAfter(Duration.ofMillis(1));
         assertThat(reads).hasValue(1);
         inspectAfter(Suspects.LONG_TRANSACTION);
         assertThat(reads).hasValue(2);

@@ -281,8 +281,7 @@ class LockInspectorTest extends InspectorFixture {
         } finally {
             administer("GRANT EXECUTE ON FUNCTION pg_lock_status TO PUBLIC");
         }
-        ticker.advance(ofHours(1));
-
-        assertTerminatedAfter(FENCE_LIMIT, pid);
+        inspectAfter(ofHours(1));
+        awaitWait(pid);
     }
 }
