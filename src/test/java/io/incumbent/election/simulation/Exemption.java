@@ -39,11 +39,15 @@ enum Exemption {
             new Budget("zones.*", 20),
             new Budget("sessions|.*swarm", 12)),
     /** The status is unknown on a standby that cannot reach PostgreSQL. */
-    STATUS_WITHOUT_DATABASE(new Budget("partition", 50), new Budget("sessions|.*swarm|outage-leader-only", 30)),
+    STATUS_WITHOUT_DATABASE(
+            new Budget("partition", 50),
+            new Budget("sessions|.*swarm|outage-leader-only", 30),
+            new Budget("promotion-(lost-successor|mixed-timings)", 0.5)),
     /** PostgreSQL does not record consent, so a view of the database alone shows no leader during a ride-through. */
     STATUS_DURING_RIDE_THROUGH(
             new Budget("outage-leader-only", 50),
             new Budget("outage-swarm", 75),
+            new Budget("outage-upgrade-swarm", 1),
             new Budget("outage-(shutdown|notifications|step-down|limit|row-lock|late-reconnect|two-primaries)", 100),
             new Budget("zone-(lost-terms|unknown-standbys|lost-renewal)|promotion-ride-through", 100)),
     /** Because of clock drift, PostgreSQL may see the validity period end up to one margin early. */

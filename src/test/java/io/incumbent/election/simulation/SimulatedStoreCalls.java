@@ -2,6 +2,7 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
+import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.UnmonitoredCalls;
@@ -21,6 +22,7 @@ final class SimulatedStoreCalls implements UnmonitoredCalls {
     private final SimulatedInstance instance;
     private final RequestRateChecker requestRate;
     private Optional<BlockedRenewals> blocked = Optional.empty();
+    private boolean deliversDuplicate;
 
     SimulatedStoreCalls(Simulation simulation, SimulatedInstance instance, RequestRateChecker requestRate) {
         this.simulation = simulation;
@@ -30,13 +32,20 @@ final class SimulatedStoreCalls implements UnmonitoredCalls {
 
     @Override
     public <T> void submit(CallKind callKind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
-        requestRate.recordRequest(callKind, () -> instance.role().toString());
+        // Each grant to a bid that is stepping down is released, and only this network can deliver a grant twice.
+        if (!(deliversDuplicate && callKind == CallKind.LEASE)) {
+            requestRate.recordRequest(callKind, () -> instance.role().toString());
+        }
         send(callKind, timeout, call, callback);
     }
 
     @Override
     public void check(CallKind callKind, Duration timeout, Runnable call, Consumer<Optional<String>> callback) {
-        requestRate.recordAccessTest(callKind.target(), instance.timing().renewInterval(), instance.now());
+        if (instance.role() instanceof Role.Leader) { // A leader tests its access only once, before it exits.
+            requestRate.recordRequest(callKind, () -> instance.role().toString());
+        } else {
+            requestRate.recordAccessTest(callKind.target(), instance.timing().renewInterval(), instance.now());
+        }
         send(
                 callKind,
                 timeout,
@@ -65,10 +74,11 @@ final class SimulatedStoreCalls implements UnmonitoredCalls {
      * Forwards late and duplicate responses to the election. The production transport drops them, but the protocol must
      * be correct even if they are delivered.
      */
-    private static final class ResponseHandler<T> implements Consumer<Optional<T>> {
+    private final class ResponseHandler<T> implements Consumer<Optional<T>> {
 
         private final Consumer<Optional<T>> callback;
         private boolean responded;
+        private boolean succeeded;
 
         ResponseHandler(Consumer<Optional<T>> callback) {
             this.callback = callback;
@@ -79,7 +89,10 @@ final class SimulatedStoreCalls implements UnmonitoredCalls {
             if (!responded
                     || response.filter(ResponseHandler::isElectionResponse).isPresent()) {
                 responded = true;
+                deliversDuplicate = succeeded;
+                succeeded |= response.isPresent();
                 callback.accept(response);
+                deliversDuplicate = false;
             }
         }
 
