@@ -63,6 +63,16 @@ public final class BatchQueue<T> {
         startWorkerIfNeeded();
     }
 
+    /** Returns the items that no worker has taken yet, in order. */
+    public synchronized List<T> waiting() {
+        return List.copyOf(queue);
+    }
+
+    /** Removes an item that needs no processing anymore, unless a worker has already taken it. */
+    public synchronized void remove(T item) {
+        queue.remove(item);
+    }
+
     private void startWorkerIfNeeded() {
         boolean allIdle = idleWorkers.size() == workerCount;
         boolean hasFullBatch = queue.size() >= maxBatchSize;

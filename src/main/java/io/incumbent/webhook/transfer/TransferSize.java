@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /**
  * Estimates how many bytes one direction of the link carries well within the time limit of a fenced transaction. The
- * estimate starts at {@link #FULL}, where it restricts nothing, and changes only after a transfer has been too slow.
- * This class is thread-safe.
+ * estimate starts at its maximum, where it restricts nothing, and changes only after a transfer has been too slow. This
+ * class is thread-safe.
  */
 public final class TransferSize {
 
@@ -22,11 +22,36 @@ public final class TransferSize {
 
     private static final Duration MAX_TARGET = Duration.ofSeconds(1);
 
-    private final Duration target;
-    private volatile int bytes = FULL;
+    /** More than any batch of webhooks. */
+    private static final int MAX_UPLOAD = 256 * 1024 * 1024;
 
+    /** An upload that takes longer leaves almost no time to respond to its senders. */
+    private static final Duration SLOW_UPLOAD = Duration.ofSeconds(2);
+
+    private final Duration target;
+    private final Duration slowTime;
+    private final int maxBytes;
+    private volatile int bytes;
+
+    /** Creates the size of downloads, whose maximum is {@link #FULL}. */
     public TransferSize(Duration fenceLimit) {
-        this.target = Durations.min(fenceLimit.dividedBy(2), MAX_TARGET);
+        this(fenceLimit, FULL, target(fenceLimit).multipliedBy(STEP));
+    }
+
+    private TransferSize(Duration fenceLimit, int maxBytes, Duration slowTime) {
+        this.target = target(fenceLimit);
+        this.slowTime = slowTime;
+        this.maxBytes = maxBytes;
+        this.bytes = maxBytes;
+    }
+
+    /** Creates the size of uploads. It can exceed {@link #FULL}, because a large body can be slow on a faster link. */
+    public static TransferSize ofUploads(Duration fenceLimit) {
+        return new TransferSize(fenceLimit, MAX_UPLOAD, SLOW_UPLOAD);
+    }
+
+    private static Duration target(Duration fenceLimit) {
+        return Durations.min(fenceLimit.dividedBy(2), MAX_TARGET);
     }
 
     public int bytes() {
@@ -46,8 +71,8 @@ public final class TransferSize {
      * because a rate limiter may let it pass as a burst.
      */
     public void recordSuccess(long transferredBytes, Duration elapsed) {
-        boolean tooSlow = transferredBytes > MIN && elapsed.compareTo(target.multipliedBy(STEP)) > 0;
-        if (tooSlow || (bytes < FULL && transferredBytes >= bytes / 2)) {
+        boolean tooSlow = transferredBytes > MIN && elapsed.compareTo(slowTime) > 0;
+        if (tooSlow || (bytes < maxBytes && transferredBytes >= bytes / 2)) {
             adjust((long) ((double) transferredBytes * target.toNanos() / Math.max(1, elapsed.toNanos())), tooSlow);
         }
     }
@@ -55,6 +80,6 @@ public final class TransferSize {
     private synchronized void adjust(long bytesWithinTarget, boolean tooSlow) {
         bytes = tooSlow
                 ? Math.clamp(bytesWithinTarget, MIN, bytes)
-                : Math.clamp(bytesWithinTarget, bytes, Math.min(FULL, bytes * STEP));
+                : Math.clamp(bytesWithinTarget, bytes, Math.min(maxBytes, bytes * STEP));
     }
 }

@@ -21,6 +21,16 @@ class TransferSizeTest {
     }
 
     @Test
+    void slowUploadReducesSizeToAboveFull() {
+        var uploads = TransferSize.ofUploads(ofSeconds(2));
+        uploads.recordSuccess(24_000_000, ofSeconds(2));
+        assertThat(uploads.bytes()).isGreaterThan(64 * 1024 * 1024);
+
+        uploads.recordSuccess(24_000_000, ofSeconds(3));
+        assertThat(uploads.bytes()).isEqualTo(8_000_000);
+    }
+
+    @Test
     void concurrentTimeoutsCountOnce() {
         size.recordTimeout(FULL);
 

@@ -45,6 +45,7 @@ public final class TestWriters {
                 insert, clock, resends, recovery, order, new LateSignals(leadership.identity(), order));
         var signals = new SignalWriter(
                 leadership,
+                leadership.identity(),
                 connections,
                 new PlainInsert(leadership, connections, insert, clock, resends, order, timeout),
                 transaction,

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A transaction that sends or receives large bodies, which it does without holding the fence lock.
@@ -17,10 +18,13 @@ import java.util.List;
 public final class BodyTransfer {
 
     /**
-     * The timeout of an upload. A link that only just carries {@link #LARGE_BYTES} within the default stall limit of a
-     * fenced transaction can send about 30 MB in this time.
+     * The timeout of an upload, or of one part. A link that only just carries {@link #LARGE_BYTES} within the
+     * default stall limit of a fenced transaction can send about 30 MB in this time.
      */
     private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(2);
+
+    /** How long an upload may be idle between two parts, when it holds no lock that others need. */
+    private static final Duration PART_INTERVAL = Duration.ofSeconds(30);
 
     /** The longer stall limit, and the timeout of a download. Hexadecimal encoding doubles the size of a download. */
     static final Duration LIMIT = Duration.ofMinutes(5);
@@ -54,6 +58,16 @@ public final class BodyTransfer {
                FOR KEY SHARE
             """);
 
+    /** Keeps a part in a setting that ends with the transaction, and restarts the timeouts. */
+    private static final SqlStatement SEND_PART = SqlStatement.of("""
+            SELECT set_config('incumbent.body_part_' || :number::integer, encode(:part::bytea, 'base64'), true) IS NULL,
+                   set_config('idle_in_transaction_session_timeout', :idle_ms::text, true),
+                   CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL
+                        THEN set_config('transaction_timeout', '0', true)
+                             || set_config('transaction_timeout', :limit_ms::text, true) END
+               FOR KEY SHARE
+            """);
+
     /** Cancels the mark. The marker lock cannot be released early, but is ignored if also held in shared mode. */
     private static final SqlStatement FINISH = SqlStatement.of("""
             SELECT pg_advisory_xact_lock_shared('leadership'::regclass::oid::bigint << 32 | pg_backend_pid())
@@ -66,6 +80,23 @@ public final class BodyTransfer {
     public static void beginUpload(Connection connection, Duration maxWait) throws SQLException {
         connection.setAutoCommit(false);
         BEGIN.with("wait_ms", maxWait).with("limit_ms", UPLOAD_LIMIT).execute(connection);
+    }
+
+    /**
+     * Sends a part of a body within an upload. Later statements of the transaction can read it in Base64 from the
+     * setting {@code incumbent.body_part_<number>}.
+     *
+     * @param maxIdle the idle limit from now on if this is the last part, or else empty
+     */
+    public static void sendPart(Connection connection, int number, byte[] part, Optional<Duration> maxIdle)
+            throws SQLException {
+        SEND_PART
+                .with("number", number)
+                .with("part", part)
+                .with("idle_ms", maxIdle.orElse(PART_INTERVAL))
+                .with("limit_ms", UPLOAD_LIMIT)
+                .uncached() // The idle timeout runs until a message is complete, so a short Parse must come first.
+                .execute(connection);
     }
 
     /** Runs a query for large bodies. The transaction, and with it the longer limit, lasts until all have arrived. */

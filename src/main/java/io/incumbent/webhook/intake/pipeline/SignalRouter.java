@@ -71,6 +71,7 @@ class SignalRouter {
                 Thread.ofPlatform().daemon().name("intake-write-", 0).factory());
         this.writeQueue = new BatchQueue<>(
                 "intake", config.writers(), config.batchSize(), PendingSignal::bodySize, writer::write, threads, loops);
+        writer.completeResendsIn(writeQueue);
     }
 
     /** Returns whether this instance asks the source's senders to retry, because it is not the leader. */

@@ -34,6 +34,11 @@ public record NewSignal(
                 source, newKey, bodyDigest, orderingKey, contentType, trace, headers, json, standbyMayStore, body);
     }
 
+    NewSignal withBody(SignalBody newBody) {
+        return new NewSignal(
+                source, key, bodyDigest, orderingKey, contentType, trace, headers, json, standbyMayStore, newBody);
+    }
+
     /** Returns a signal with the given ordering key, unless this one already has an ordering key. */
     public NewSignal withDefaultOrderingKey(String defaultKey) {
         var ordering = Optional.of(orderingKey.orElse(defaultKey));

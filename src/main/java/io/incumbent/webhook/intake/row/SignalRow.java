@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake.row;
 
 import io.incumbent.platform.database.locks.BodyTransfer;
+import io.incumbent.webhook.signal.SignalBody;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.function.LongFunction;
  * @param id the ID that the signal is stored under, unless it turns out to be a duplicate
  * @param arrival how the webhook arrived. If it is empty, the signal counts as received when it is inserted.
  * @param arrivedAt the time of arrival on the database's clock, which is known only within the transaction
- * @param upload whether the row needs a {@link BodyTransfer} whatever its size, because the link is slow
+ * @param upload whether the row needs a {@link BodyTransfer} whatever its size, because its body is stored separately
  */
 public record SignalRow(
         UUID id, NewSignal signal, Optional<Arrival> arrival, Optional<Instant> arrivedAt, boolean upload) {
@@ -50,6 +51,11 @@ public record SignalRow(
 
     public SignalRow asUpload() {
         return new SignalRow(id, signal, arrival, arrivedAt, /* upload= */ true);
+    }
+
+    /** Returns an upload with an empty body, which the transaction must replace before it commits. */
+    public SignalRow withoutBody() {
+        return withSignal(signal.withBody(new SignalBody(new byte[0]))).asUpload();
     }
 
     public SignalRow withKey(SignalKey key) {

@@ -18,7 +18,13 @@ final class DatabaseEncoding {
     private DatabaseEncoding() {}
 
     /** Returns the signal with hashes instead of the keys that cannot be stored, and without such headers. */
-    static NewSignal adapt(Connection connection, NewSignal signal) throws SQLException {
+    static PendingSignal adapt(Connection connection, PendingSignal pending) throws SQLException {
+        var row = pending.row();
+        return new PendingSignal(
+                row.withSignal(adapt(connection, row.signal())), pending.completion(), /* adapted= */ true);
+    }
+
+    private static NewSignal adapt(Connection connection, NewSignal signal) throws SQLException {
         var key = signal.key();
         var orderingKey = signal.orderingKey();
         var headers = signal.headers();

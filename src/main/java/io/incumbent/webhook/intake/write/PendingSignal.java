@@ -10,6 +10,9 @@ import io.incumbent.webhook.intake.row.SignalRow;
  */
 public record PendingSignal(SignalRow row, Completion completion, boolean adapted) {
 
+    /** The approximate size of a signal's ID, key, digest and other short columns. */
+    private static final int ROW_BYTES = 256;
+
     public PendingSignal(SignalRow row, Completion completion) {
         this(row, completion, /* adapted= */ false);
     }
@@ -27,5 +30,15 @@ public record PendingSignal(SignalRow row, Completion completion, boolean adapte
 
     public int bodySize() {
         return row.signal().body().bytes().length;
+    }
+
+    /** Returns about how many bytes are sent in addition to the body. */
+    int sizeWithoutBody() {
+        return ROW_BYTES
+                + row.signal().headers().map(stored -> stored.text().length()).orElse(0);
+    }
+
+    PendingSignal asUpload() {
+        return new PendingSignal(row.asUpload(), completion, adapted);
     }
 }

@@ -7,10 +7,12 @@ import io.incumbent.election.FencedUpload;
 import io.incumbent.election.FencedWork;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.platform.database.sql.TransactionLimits;
+import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.IntakeResult;
@@ -21,6 +23,8 @@ import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.intake.write.IdempotentInsert.NewRow;
 import io.incumbent.webhook.intake.write.IdempotentInsert.Stored;
 import io.incumbent.webhook.signal.LocalWakeup;
+import io.incumbent.webhook.transfer.TransferCutoff;
+import io.incumbent.webhook.transfer.TransferSize;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,6 +47,11 @@ public class SignalWriter {
      */
     private static final Duration SETTLING_TIME = Confirmations.BATCH_INTERVAL.multipliedBy(3);
 
+    /** What a transaction does to store its rows. */
+    private interface Steps {
+        List<Stored> run(Connection connection, List<SignalRow> rows, Optional<Term> term) throws SQLException;
+    }
+
     private final Leadership leadership;
     private final ConnectionPool connections;
     private final PlainInsert plainInsert;
@@ -53,11 +62,14 @@ public class SignalWriter {
     private final Ticker ticker;
     private final SignalsConfig signalsConfig;
     private final FenceTimeout fenceTimeout;
+    private final SeparateBodies bodies;
+    private final WaitingResends resends;
     private final UploadParts parts;
     private final WriteFailures failures;
 
     SignalWriter(
             Leadership leadership,
+            InstanceIdentity identity,
             ConnectionPool connections,
             PlainInsert plainInsert,
             BatchTransaction transaction,
@@ -77,8 +89,16 @@ public class SignalWriter {
         this.ticker = ticker;
         this.signalsConfig = signalsConfig;
         this.fenceTimeout = fenceTimeout;
-        this.parts = new UploadParts(fenceTimeout.limit(), ticker, this::store);
+        var size = TransferSize.ofUploads(fenceTimeout.limit());
+        this.bodies = new SeparateBodies(identity.group(), transaction, size, fenceTimeout.limit(), ticker);
+        this.resends = new WaitingResends(identity.group(), connections, size, this::storeResends);
+        this.parts = new UploadParts(size, resends, ticker, this::store);
         this.failures = new WriteFailures(connections, meters, parts, this::store);
+    }
+
+    /** Lets the writer complete the resends in the queue ahead of their turn, while the link is slow. */
+    public void completeResendsIn(BatchQueue<PendingSignal> queue) {
+        resends.watch(queue);
     }
 
     /**
@@ -125,13 +145,30 @@ public class SignalWriter {
                 LockSupport.parkNanos(SETTLING_TIME.toNanos());
             }
             if (!remaining.isEmpty()) {
-                storeWithDeduplication(remaining);
+                storeWithDeduplication(remaining, this::storeWithBodies);
             }
             parts.recordSuccess(batch, Duration.ofNanos(ticker.nanos() - startNanos));
             return true;
         } catch (FenceException | PoolExhaustedException | SQLException e) {
             return failures.handle(remaining, e, Duration.ofNanos(ticker.nanos() - startNanos));
         }
+    }
+
+    private List<Stored> storeWithBodies(Connection connection, List<SignalRow> rows, Optional<Term> term)
+            throws SQLException {
+        if (rows.getFirst().upload()) {
+            return bodies.upload(connection, rows, term);
+        }
+        return SignalRow.areLarge(rows)
+                ? TransferCutoff.run(connection, _ -> transaction.store(connection, rows, term))
+                : transaction.store(connection, rows, term);
+    }
+
+    private void storeResends(List<PendingSignal> batch) throws SQLException {
+        if (rows(batch).stream().anyMatch(SignalRow::mayBeResend)) {
+            LockSupport.parkNanos(SETTLING_TIME.toNanos());
+        }
+        storeWithDeduplication(batch, bodies::copy);
     }
 
     private Optional<PlainInsert.Result> insertNew(List<PendingSignal> batch) throws SQLException {
@@ -172,13 +209,13 @@ public class SignalWriter {
      * Stores the new signals and resolves duplicates and conflicts. If this instance is no longer the leader, it stores
      * only the signals that a standby may store, without the fence.
      */
-    private void storeWithDeduplication(List<PendingSignal> batch) throws SQLException {
+    private void storeWithDeduplication(List<PendingSignal> batch, Steps steps) throws SQLException {
         var storable = batch;
         var term = Optional.<Term>empty();
         List<Stored> stored = List.of();
         long startNanos = ticker.nanos();
         try {
-            switch (leadership.runFenced(fencedStore(rows(batch)))) {
+            switch (leadership.runFenced(fencedStore(rows(batch), steps))) {
                 case FencedResult.Committed(var outcomes, var currentTerm) -> {
                     stored = outcomes;
                     term = Optional.of(currentTerm);
@@ -187,7 +224,7 @@ public class SignalWriter {
                     storable = rejectSignalsThatNeedLeader(batch);
                     var rows = rows(storable);
                     if (!rows.isEmpty()) {
-                        stored = connections.withConnection(connection -> storeUnfenced(connection, rows));
+                        stored = connections.withConnection(connection -> storeUnfenced(connection, rows, steps));
                     }
                 }
             }
@@ -233,8 +270,8 @@ public class SignalWriter {
         return storable;
     }
 
-    private FencedWork<List<Stored>> fencedStore(List<SignalRow> rows) {
-        FencedWork<List<Stored>> work = (connection, term) -> transaction.store(connection, rows, Optional.of(term));
+    private FencedWork<List<Stored>> fencedStore(List<SignalRow> rows, Steps steps) {
+        FencedWork<List<Stored>> work = (connection, term) -> steps.run(connection, rows, Optional.of(term));
         return SignalRow.areLarge(rows) ? new FencedUpload<>(work) : work;
     }
 
@@ -246,13 +283,13 @@ public class SignalWriter {
      * Stores signals without the fence. The fence's timeouts still apply, so that a paused instance cannot block other
      * transactions on the same key for longer than a leader could.
      */
-    private List<Stored> storeUnfenced(Connection connection, List<SignalRow> rows) throws SQLException {
+    private List<Stored> storeUnfenced(Connection connection, List<SignalRow> rows, Steps steps) throws SQLException {
         if (SignalRow.areLarge(rows)) {
             BodyTransfer.beginUpload(connection, fenceTimeout.limit());
         } else {
             new TransactionLimits(fenceTimeout.limit()).begin(connection);
         }
-        var stored = transaction.store(connection, rows, Optional.empty());
+        var stored = steps.run(connection, rows, Optional.empty());
         connection.commit();
         return stored;
     }

@@ -5,50 +5,61 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogRateLimiter;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeResult;
-import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.transfer.TransferSize;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
  * Divides a batch into parts that the link carries in time, and stores them in order. A single signal that is too large
- * for a part is stored as an upload, which has a longer time limit. Every attempt uses the same signal ID and
- * idempotency key, so a write with an unknown outcome is safe to repeat.
+ * for a part is stored as an upload by {@link SeparateBodies}. {@link WaitingResends} go before each part. Every
+ * attempt uses the same signal ID and idempotency key, so a write with an unknown outcome is safe to repeat.
  */
 final class UploadParts {
 
     private static final Log LOG = Log.of(SignalWriter.class);
 
-    /** The approximate size of a signal's ID, key, digest and other short columns. */
-    private static final int ROW_BYTES = 256;
-
     private final TransferSize size;
+    private final WaitingResends resends;
     private final LogRateLimiter logLimit;
     private final Predicate<List<PendingSignal>> store;
 
+    /** Concurrent uploads would only slow each other and the election's renewals down. */
+    private final Lock link = new ReentrantLock(/* fair= */ true);
+
     /** @param store stores one part, and returns false if the database was unavailable */
-    UploadParts(Duration fenceLimit, Ticker ticker, Predicate<List<PendingSignal>> store) {
-        this.size = new TransferSize(fenceLimit);
+    UploadParts(TransferSize size, WaitingResends resends, Ticker ticker, Predicate<List<PendingSignal>> store) {
+        this.size = size;
+        this.resends = resends;
         this.logLimit = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
         this.store = store;
     }
 
     /** Stores the batch, which is a single part unless the link has been too slow. */
     void store(List<PendingSignal> batch) {
-        int limit = size.bytes();
-        var _ = limit == TransferSize.FULL ? store.test(batch) : storeInParts(batch, limit);
+        long bytes = bytes(batch);
+        if (bytes > size.bytes()) {
+            var _ = storeAlone(batch, Integer.MAX_VALUE);
+        } else if (bytes > TransferSize.MIN
+                && batch.stream().anyMatch(pending -> pending.completion().isDone())) {
+            // The link carries each batch in time, but not the backlog, which resends would keep up forever.
+            var _ = storeInParts(batch, Integer.MAX_VALUE);
+        } else {
+            var _ = store.test(batch);
+        }
     }
 
     void recordSuccess(List<PendingSignal> part, Duration elapsed) {
-        size.recordSuccess(bytes(part), elapsed);
+        if (!isUpload(part)) { // An upload has measured each part of its body.
+            size.recordSuccess(bytes(part), elapsed);
+        }
     }
 
     /** Returns whether a part that has run out of time can be made smaller, or be given more time. */
     static boolean canRepeat(List<PendingSignal> part) {
-        return bytes(part) > TransferSize.MIN
-                && (part.size() > 1
-                        || !SignalRow.areLarge(List.of(part.getFirst().row())));
+        return bytes(part) > TransferSize.MIN && !isUpload(part);
     }
 
     /** Repeats a part that has run out of time. Returns false if the database was unavailable. */
@@ -59,11 +70,29 @@ final class UploadParts {
                     .with("signals", part.size())
                     .with("bytes", bytes));
         }
-        return storeInParts(part, size.recordTimeout(bytes));
+        return storeAlone(part, size.recordTimeout(bytes));
+    }
+
+    /** Records the timeout of a part that cannot be repeated, so that the next upload sends less at a time. */
+    void recordFinalTimeout(List<PendingSignal> part) {
+        if (isUpload(part)) {
+            var _ = size.recordTimeout(size.bytes());
+        }
+    }
+
+    private boolean storeAlone(List<PendingSignal> batch, int maxBytes) {
+        link.lock();
+        try {
+            return storeInParts(batch, maxBytes);
+        } finally {
+            link.unlock();
+        }
     }
 
     private boolean storeInParts(List<PendingSignal> batch, int maxBytes) {
-        for (var rest = batch; !rest.isEmpty(); ) {
+        var search = resends.newSearch();
+        var rest = search.completeResends(batch);
+        while (!rest.isEmpty()) {
             var part = firstPart(rest, Math.min(maxBytes, size.bytes()));
             rest = rest.subList(part.size(), rest.size());
             if (!store.test(part)) {
@@ -71,6 +100,8 @@ final class UploadParts {
                 rest.forEach(pending -> pending.completion().complete(new IntakeResult.Unavailable()));
                 return false;
             }
+            search.recordStored(part);
+            rest = search.completeResends(rest);
         }
         return true;
     }
@@ -85,10 +116,11 @@ final class UploadParts {
             }
             count++;
         }
-        var first = batch.getFirst();
-        return count > 0
-                ? batch.subList(0, count)
-                : List.of(new PendingSignal(first.row().asUpload(), first.completion(), first.adapted()));
+        return count > 0 ? batch.subList(0, count) : List.of(batch.getFirst().asUpload());
+    }
+
+    private static boolean isUpload(List<PendingSignal> part) {
+        return part.getFirst().row().upload();
     }
 
     private static long bytes(List<PendingSignal> part) {
@@ -100,9 +132,6 @@ final class UploadParts {
     }
 
     private static int bytes(PendingSignal pending) {
-        var headers = pending.row().signal().headers();
-        return ROW_BYTES
-                + pending.bodySize()
-                + headers.map(stored -> stored.text().length()).orElse(0);
+        return pending.sizeWithoutBody() + pending.bodySize();
     }
 }

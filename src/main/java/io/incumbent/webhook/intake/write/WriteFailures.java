@@ -50,6 +50,7 @@ final class WriteFailures {
             if (UploadParts.canRepeat(batch)) {
                 return parts.repeat(batch);
             }
+            parts.recordFinalTimeout(batch);
             failure = timeout;
         }
         meters.recordStoreFailure(failure);
@@ -82,11 +83,9 @@ final class WriteFailures {
     }
 
     private boolean storeAdapted(PendingSignal pending) {
-        var row = pending.row();
         try {
-            var signal = connections.withConnection(connection -> DatabaseEncoding.adapt(connection, row.signal()));
-            return store.test(
-                    List.of(new PendingSignal(row.withSignal(signal), pending.completion(), /* adapted= */ true)));
+            var adapted = connections.withConnection(connection -> DatabaseEncoding.adapt(connection, pending));
+            return store.test(List.of(adapted));
         } catch (PoolExhaustedException | SQLException e) {
             meters.recordStoreFailure(e);
             pending.completion().complete(new IntakeResult.Unavailable());

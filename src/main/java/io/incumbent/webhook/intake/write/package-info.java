@@ -9,5 +9,8 @@
  * {@code DatabaseClock}. The first recognizes resends (see the {@code resend} package). The second restores the order
  * across the outage buffers of several instances: after an outage, ordered signals wait for the {@code RecoveryDelay},
  * while {@code ArrivalOrder} sorts them in the queue. The dispatcher is not involved.
+ *
+ * <p>On a slow link, {@code UploadParts} divides each batch, {@code SeparateBodies} sends a large body before any lock
+ * is taken, and {@code WaitingResends} completes duplicates without sending their bodies.
  */
 package io.incumbent.webhook.intake.write;
