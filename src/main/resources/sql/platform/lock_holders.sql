@@ -13,13 +13,16 @@ SELECT set_config('incumbent.leadership', coalesce(to_regclass('leadership')::oi
 
 -- name: select_suspects
 -- Lists the open transactions in this database, and separately the waits that may involve a stalled lock holder. Of a
--- backend whose activity is hidden, only the transaction ID and the snapshot are known. A wait that began in the future
+-- backend whose activity is hidden, only the transaction ID and the snapshot are known. Between two statements, it may
+-- have neither, so it is listed without a key if its role can call incumbent_fence. A wait that began in the future
 -- predates a change of the clock.
 WITH open AS MATERIALIZED (
     SELECT *, concat_ws('/', backend_xid, backend_xmin) AS ids FROM pg_stat_get_activity(NULL)
      WHERE datid = (SELECT oid FROM pg_database WHERE datname = current_database())
        AND usesysid IS NOT NULL AND pid <> pg_backend_pid()
-       AND (xact_start IS NOT NULL OR backend_xid IS NOT NULL OR backend_xmin IS NOT NULL))
+       AND (xact_start IS NOT NULL OR backend_xid IS NOT NULL OR backend_xmin IS NOT NULL
+            OR state IS NULL
+               AND has_function_privilege(usesysid, current_setting('incumbent.fence')::oid, 'EXECUTE')))
 SELECT s.* FROM (SELECT) route, (
     SELECT pid, coalesce(xact_start::text, ids) AS key, false AS waiting, NULL AS client_wait FROM open
      UNION ALL

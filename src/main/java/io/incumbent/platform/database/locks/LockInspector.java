@@ -57,7 +57,7 @@ public final class LockInspector {
             tracker.forget(holder -> current.stream().noneMatch(suspect -> suspect.pid() == holder.pid()));
             boolean hasReason = !suspects.areInspected(current) || mustConfirmHolders(current);
             var blocker = hasReason ? readAndTerminate(connection) : Optional.<LockHolder>empty();
-            suspects.markInspected(current);
+            suspects.markInspected(current, hasReason);
             return new Result(blocker, nextInspection());
         });
     }

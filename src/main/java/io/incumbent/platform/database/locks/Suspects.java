@@ -23,12 +23,15 @@ final class Suspects {
     /** A transaction that is not seen waiting cannot be terminated. It can only be reported, which is less urgent. */
     static final Duration LONG_TRANSACTION = Duration.ofSeconds(10);
 
+    /** How often the locks are read for a backend that may be in a transaction, but does not show it. */
+    static final Duration HIDDEN_INTERVAL = Duration.ofSeconds(20);
+
     private static final SqlStatement SELECT = SqlStatement.load("platform/lock_holders.sql", "select_suspects");
 
     /**
      * A backend that waits, or has an open transaction.
      *
-     * @param key identifies the wait or the transaction
+     * @param key identifies the wait or the transaction, or is empty if the backend hides whether it has one
      * @param clientWait as in {@link LockHolder}
      */
     record Suspect(int pid, String key, boolean waiting, Optional<String> clientWait) {
@@ -44,6 +47,7 @@ final class Suspects {
 
     private Map<Suspect, Long> firstSeen = Map.of();
     private List<Suspect> inspected = List.of();
+    private long lastRead;
 
     /** @param minClientWait how long a backend may wait for its client, as applications do, without being a reason */
     Suspects(Duration minClientWait, Ticker ticker) {
@@ -92,10 +96,15 @@ final class Suspects {
     }
 
     boolean areInspected(List<Suspect> suspects) {
-        return inspected.containsAll(suspects);
+        boolean hiddenIsDue = suspects.stream().anyMatch(it -> it.key().isEmpty())
+                && Deadline.after(HIDDEN_INTERVAL, lastRead).hasPassed(ticker.nanos());
+        return inspected.containsAll(suspects) && !hiddenIsDue;
     }
 
-    void markInspected(List<Suspect> suspects) {
+    void markInspected(List<Suspect> suspects, boolean locksWereRead) {
         inspected = suspects;
+        if (locksWereRead) {
+            lastRead = ticker.nanos();
+        }
     }
 }

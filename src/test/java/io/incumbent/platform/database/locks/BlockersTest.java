@@ -4,6 +4,7 @@ import static io.incumbent.stores.AdministratorSetup.APPLICATION;
 import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.NeedsServers;
 import java.lang.reflect.Proxy;
@@ -93,6 +94,22 @@ class BlockersTest extends InspectorFixture {
 
         assertSpared(pid);
         assertThat(inspectAfter(Duration.ZERO).blocker().isPresent()).isEqualTo(reported);
+    }
+
+    /** Between two statements, the transaction has neither an ID nor a snapshot. */
+    @Test
+    void namesIdleFenceHolderOfHiddenRole() throws Exception {
+        var application = connect("shop");
+        inspectAfter(Duration.ZERO);
+        inspectAfter(Suspects.LONG_TRANSACTION);
+        application.setAutoCommit(false);
+        Sql.execute(application, CALL);
+        Sql.execute(application, "SET LOCAL idle_in_transaction_session_timeout = 0"); // Closes the call's portal.
+        int pid = idlePid(application);
+
+        inspectAfter(Suspects.HIDDEN_INTERVAL);
+
+        assertThat(inspectAfter(ofHours(1)).blocker().map(LockHolder::pid)).contains(pid);
     }
 
     @Test
