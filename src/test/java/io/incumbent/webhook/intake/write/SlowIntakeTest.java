@@ -57,10 +57,12 @@ class SlowIntakeTest {
 
     /** Every other sender has no key. In the last case, each batch is fast enough, but the backlog is too long. */
     @ParameterizedTest
-    @CsvSource({"4,  200000,  125000,  store", "2,  3000000, 1000000, retry", "24, 1000000, 4000000, store"})
-    void acknowledgesEverySenderThatKeepsResending(int senders, int bytes, int rate, String policy) throws Exception {
+    @CsvSource({"4, 200000, 125000, store, 100", "2, 3000000, 1000000, retry, 100", "24, 60000, 100000, store, 1"})
+    void acknowledgesEverySenderThatKeepsResending(int senders, int bytes, int rate, String policy, String batchSize)
+            throws Exception {
         leader.acquireLeadership();
-        var intake = intake(leader, policy);
+        var intake = IntakeFixture.of(
+                leader, Map.of("standby-policy", policy, "ordering-pointer", "/sender", "batch-size", batchSize));
         link.limitRate(rate);
 
         var tasks = IntStream.range(0, senders)
