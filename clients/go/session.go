@@ -41,6 +41,7 @@ type session struct {
 	overrunWarning *sync.Once // Replaced for each new term.
 
 	acceptsFailures bool  // Whether the instance supports FAILED.
+	acceptsClosing  bool  // Whether the instance supports CLOSING.
 	term            int64 // The latest term that was granted.
 	failed          bool  // The work has ended with a failure that is not reported yet.
 	mustAnnounce    bool  // The instance would take a closed connection for a crash.
@@ -96,6 +97,7 @@ func (s *session) converse() error {
 	s.period, s.group = milliseconds(fields[1]), fields[2]
 	features := strings.Split(response, " ")[4:]
 	s.acceptsFailures = slices.Contains(features, "failures")
+	s.acceptsClosing = slices.Contains(features, "closing")
 	idleRequest := "IDLE"
 	if slices.Contains(features, "strict") {
 		idleRequest = "IDLE strict"
@@ -200,6 +202,9 @@ func (s *session) renew(g *grant, sentAt time.Time) error {
 	request := "WORKING"
 	if g.Err() != nil {
 		request, s.mustAnnounce = "STOPPING", false
+		if s.acceptsClosing && s.ctx.Err() != nil {
+			request = "CLOSING"
+		}
 	}
 	response, err := s.exchange(fmt.Sprintf("%s %d", request, g.term.Number))
 	if err != nil {

@@ -85,6 +85,7 @@ class ProtocolClient:
         features = response.split(" ")[4:]
         connection.accepts_failures = "failures" in features
         connection.accepts_strict = "strict" in features
+        connection.accepts_closing = "closing" in features
         while True:
             # Read these in the opposite order of release(), so that a crash is never sent as STOPPING or IDLE.
             active = self._attachment.term is not None and self._attachment.term.active()
@@ -132,6 +133,8 @@ class ProtocolClient:
         request = "WORKING" if active else "STOPPING"
         if not active and term._failed and connection.accepts_failures:
             request = "FAILING"
+        elif not active and self._attachment.closing and connection.accepts_closing:
+            request = "CLOSING"
         response = self._exchange(connection, f"{request} {term.number}", period)
         grant = _GRANT.fullmatch(response)
         if grant is None or int(grant[2]) != term.number:
@@ -141,6 +144,7 @@ class ProtocolClient:
         # A stop that was already due is final, even if the application has not noticed it yet.
         if grant[1] == "RUN" and term.active():
             term._stop_at = term._deadline - period / 4
+        term._interrupt_requested |= "interrupt" in response.split(" ")[3:]
         if grant[1] == "STOP" or not term.active():
             self._attachment.stop_work()
 

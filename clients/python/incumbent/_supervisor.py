@@ -11,7 +11,7 @@ from ._failures import is_graceful, report_exception
 from ._tasks import finish
 from ._term import Term, supervised_term
 
-_CANCEL_INTERVAL = 1.0  # The time between further cancellations of work that has missed its deadline.
+_CANCEL_INTERVAL = 1.0  # The time between further cancellations of work that has run out of time.
 _LOCAL_STOP_TIMEOUT = 10.0  # Takes the place of the deadline in always-active mode.
 _WAKEUP_ITERATIONS = 3  # The loop iterations in which a task whose timer or socket is ready resumes.
 
@@ -91,8 +91,9 @@ class Supervisor:
     def _should_cancel(self, term: Term, stopped_at: float) -> bool:
         # Work that knows about the stop may be in its cleanup, so canceling it is the last resort.
         if self._canceled_at is not None:
-            return term.remaining() == 0 and read_clock() >= self._canceled_at + _CANCEL_INTERVAL
-        if all(task.done() for task in tuple(term._stopping_tasks)):
+            out_of_time = term._interrupt_requested or term.remaining() == 0
+            return out_of_time and read_clock() >= self._canceled_at + _CANCEL_INTERVAL
+        if term._interrupt_requested or all(task.done() for task in tuple(term._stopping_tasks)):
             return True
         if math.isinf(term._deadline):
             return read_clock() >= stopped_at + _LOCAL_STOP_TIMEOUT

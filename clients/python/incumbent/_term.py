@@ -32,6 +32,7 @@ class Term:
         self._stopped = Latch()
         self._confirmed = False
         self._failed = False
+        self._interrupt_requested = False  # Whether the instance finds that the work takes too long to stop.
         self._thread_calls: set[object] = set()
         self._stopping_tasks: set[asyncio.Task[object]] = set()  # The tasks that active() has told about the stop.
 

@@ -131,6 +131,20 @@ class AsyncioTest(ClientTest):
         """)
         self.assertEqual(peer.reply_until_ended("STOP 7 900"), "IDLE")
 
+    def test_work_that_has_seen_the_stop_is_canceled_when_the_instance_asks(self):
+        peer = self.start_work("""
+            async def work(term):
+                print("working")
+                term.sleep(600)
+                await asyncio.Future()
+            asyncio.run(serve(work))
+        """)
+        self.assertEqual(peer.reply_until_ended("STOP 7 600000 interrupt"), "IDLE")
+
+    def test_cancels_again_when_the_instance_asks(self):
+        peer = self.start_work("asyncio.run(serve(work))")
+        self.assertEqual(peer.reply_until_ended("STOP 7 600000 interrupt"), "IDLE")
+
     def test_coroutine_that_run_cannot_await_is_a_failure(self):
         self.launch(PRELUDE, "session.run(lambda term: work(term))")
         self.assertEqual(self.attach().reply_until_ended("RUN 7 600000"), "FAILED 7")

@@ -7,8 +7,10 @@ export interface Action {
   title: string;
   description: string;
   field?: {label: string; type: "text" | "password"};
+  /** The label of a checkbox, which is initially cleared. */
+  option?: string;
   /** If the result has a `warning` or a `notice` field, the dialog stays open to show it. */
-  run: (input: string) => Promise<unknown>;
+  run: (input: string, checked: boolean) => Promise<unknown>;
 }
 
 /** An action whose consequences must be looked up before the user can confirm it. */
@@ -21,6 +23,12 @@ export const operatorCommand = (title: string, description: string, path: string
   description,
   field: {label: "Reason (optional, recorded with the command)", type: "text"},
   run: reason => request(path, {...body, ...(reason && {reason})}),
+});
+
+export const handoverCommand = (title: string, description: string, path: string, body: object): Action => ({
+  ...operatorCommand(title, description, path),
+  option: "Force: Do not wait for a session that is slow to stop. Two replicas may then work at the same time.",
+  run: (reason, force) => request(path, {...body, ...(reason && {reason}), ...(force && {force})}),
 });
 
 /** A button that opens the confirmation dialog for an action. */
@@ -79,9 +87,9 @@ export function ConfirmDialog() {
             event.preventDefault();
             if (!("run" in action)) return;
             setState({action, busy: true});
-            const input = String(new FormData(event.currentTarget).get("input") ?? "").trim();
+            const form = new FormData(event.currentTarget);
             action
-              .run(input)
+              .run(String(form.get("input") ?? "").trim(), form.has("option"))
               .then(showResult, failure => setState({action, error: failure.message}))
               .then(refresh);
           }}
@@ -98,6 +106,12 @@ export function ConfirmDialog() {
             <label>
               {action.field.label}
               <input name="input" type={action.field.type as "text"} autocomplete="off" />
+            </label>
+          )}
+          {action.option && !warning && (
+            <label class="option">
+              <input name="option" type="checkbox" />
+              {action.option}
             </label>
           )}
           {error && (

@@ -1,5 +1,5 @@
 import {type Instance, UNAVAILABLE} from "./api";
-import {ActionButton, operatorCommand} from "./controls";
+import {ActionButton, handoverCommand, operatorCommand} from "./controls";
 import {displayName, formatSeconds, pluralize} from "./text";
 
 const ROLE_TONES: Record<string, string> = {leader: "good", standby: "", store_error: "bad", no_heartbeat: "bad"};
@@ -11,7 +11,7 @@ function InstanceActions({member}: {member: Instance}) {
     <span class="row end">
       {member.actions.includes("transfer") && (
         <ActionButton
-          action={operatorCommand(
+          action={handoverCommand(
             `Make ${name} the leader`,
             `The current leader finishes its work in progress, and ${name} then takes over immediately.`,
             "leadership/transfer",

@@ -1,7 +1,7 @@
 // The status panel. The server computes the status (GET /status), so that the web UI and the CLI always agree.
 import type {ComponentChildren} from "preact";
 import {type GroupStatus, type Job, type Leadership, type Queue, runbookUrl, type StoreStatus} from "./api";
-import {ActionButton, operatorCommand} from "./controls";
+import {ActionButton, handoverCommand, operatorCommand} from "./controls";
 import {describeState, UNKNOWN_STYLE} from "./states";
 import {displayName, formatDuration, formatElapsed, formatSeconds, formatTime} from "./text";
 
@@ -64,7 +64,7 @@ function LeadershipActions({status: {leader, pause, instances}}: {status: GroupS
       )}
       {leader && instances?.some(instance => instance.actions.includes("transfer")) && (
         <ActionButton
-          action={operatorCommand(
+          action={handoverCommand(
             `Make ${leader.name} step down`,
             "The leader finishes its work in progress, and a standby then takes over immediately.",
             "leadership/step-down",

@@ -25,6 +25,8 @@ def work(term):
         now = time.time_ns()
     report("stopping", term, time.time_ns())
     time.sleep(int(os.environ["STOP_MILLIS"]) / 1000)
+    while os.path.exists(os.environ.get("HOLD_FILE", "")):
+        time.sleep(0.01)
     report("stopped", term, time.time_ns())
     if FAIL_AFTER_STEPS:
         raise RuntimeError("out of order")

@@ -263,8 +263,17 @@ try {
   // Stepping down is covered by the API tests, so this only opens the dialog and cancels it.
   await button(page, "Step down").click();
   await expectText(page.getByRole("dialog"), "Make web-2 step down");
+  assert.equal(await page.getByRole("checkbox", {name: /^Force/}).isChecked(), false);
   await screenshot(page, "dialog-step-down");
   await button(page, "Cancel").click();
+  await page.locator("dialog").waitFor({state: "detached"});
+
+  await page.route("**/leadership/step-down", route => route.fulfill({json: {}}), {times: 1});
+  await button(page, "Step down").click();
+  await page.getByRole("checkbox", {name: /^Force/}).check();
+  const forced = page.waitForRequest("**/leadership/step-down");
+  await button(page.getByRole("dialog"), "Make web-2 step down").click();
+  assert.equal((await forced).postDataJSON().force, true);
   await page.locator("dialog").waitFor({state: "detached"});
 
   // A viewer sees failed deliveries but is offered no actions.

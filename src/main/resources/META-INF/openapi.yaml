@@ -1895,7 +1895,7 @@ components:
           examples: [healthy],
           description: "The overall state. There is a leader in the first four states. `degraded` means that the
             leader's renewal is overdue, that the responding instance cannot reach a store, that the work keeps failing
-            or is holding up a failback, that the job has failed or is overdue, or that every recent delivery has
+            or is slow to stop, that the job has failed or is overdue, or that every recent delivery has
             failed. `idle` means that the group is between the runs of a job, and needs no leader. `unknown` means that the
             responding instance is not the leader and cannot query PostgreSQL."}
         title: {type: string, examples: ["Leader: web-0"], description: A short headline.}
@@ -2000,8 +2000,8 @@ components:
       properties:
         state: {type: [string, "null"], examples: [running],
           description: "The state of the leader's work. One of `starting`, `running`, `failed` (it fails its health
-            checks), `stopping`, `overdue` (a failback has waited
-            longer than the stop timeout) or `stopped`. More values may be added. Null if there is no leader, or if the
+            checks), `stopping`, `overdue` (a session is still working
+            after the stop timeout) or `stopped`. More values may be added. Null if there is no leader, or if the
             leader has no such work or runs an earlier release."}
         failing: {type: boolean,
           description: "Whether the work has failed or exited early three times in a row, or has failed its health
@@ -2422,6 +2422,9 @@ components:
             effect once that term has ended."}
         forSeconds: {type: integer, format: int32, minimum: 0, maximum: 86400, examples: [600],
           description: "A cooldown period, in seconds, during which the former leader is ineligible for election."}
+        force: {type: boolean, default: false, examples: [true],
+          description: "Whether to enforce the stop timeout of an application session that is still working. Its work
+            can then overlap with that of the next leader."}
     Transfer:
       description: A request to transfer leadership to a specific instance.
       type: object
@@ -2433,6 +2436,9 @@ components:
           description: "A one-line reason, which is recorded with the command."}
         term: {type: integer, format: int64, minimum: 1, maximum: 999999999999999999, examples: [7],
           description: "The term to end. Include it to make the request safe to retry."}
+        force: {type: boolean, default: false, examples: [true],
+          description: "Whether to enforce the stop timeout of an application session that is still working. Its work
+            can then overlap with that of the next leader."}
     Pause:
       description: Details of an operator's pause of automatic failover (maintenance mode).
       type: object

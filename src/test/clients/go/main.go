@@ -19,6 +19,11 @@ func report(event string, term incumbent.Term, at time.Time) {
 	fmt.Println(event, term.Number, at.UnixMicro())
 }
 
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
 func main() {
 	stopTime, err := time.ParseDuration(os.Getenv("STOP_MILLIS") + "ms")
 	if err != nil {
@@ -40,6 +45,9 @@ func main() {
 		}
 		report("stopping", term, time.Now())
 		time.Sleep(stopTime)
+		for exists(os.Getenv("HOLD_FILE")) {
+			time.Sleep(10 * time.Millisecond)
+		}
 		report("stopped", term, time.Now())
 	}
 	if os.Getenv("SECOND_SESSION") != "" {

@@ -31,6 +31,12 @@ INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by,
 VALUES (:group_name, :action, :instance, :reason, :issued_by, :term, :cooldown_seconds * interval '1 second')
 RETURNING id;
 
+-- name: insert_forced_handover
+-- This is a statement of its own, because the CLI also runs insert_handover before the column has been added.
+INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by, term, stand_back, forced)
+VALUES (:group_name, :action, :instance, :reason, :issued_by, :term, :cooldown_seconds * interval '1 second', true)
+RETURNING id;
+
 -- name: set_paused
 -- Pauses or resumes failover, and does nothing if it is already in the requested state. A concurrent term claim waits
 -- for the row lock, so it sees the new state.

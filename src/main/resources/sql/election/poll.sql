@@ -74,7 +74,7 @@ members AS (
            ELSE least(clock_timestamp(), l.elected_at, previous.renewed_at) END)
 SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', false) AS cordoned,
        cooldown.millis AS cooldown_millis,
-       o.id, o.term, o.instance AS successor,
+       o.id, o.term, o.instance AS successor, o.forced,
        o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
        standbys.instances AS standby_instances, standbys.priorities AS standby_priorities,
        standbys.locked AS standby_is_locked, failures.*,

@@ -1,5 +1,6 @@
 package io.incumbent.app;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.wiring.SessionService;
 import io.incumbent.proxy.ProxyService;
@@ -15,17 +16,11 @@ import java.util.concurrent.CompletionStage;
 record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<ProgramLoop> program, SessionService sessions)
         implements TermWork {
 
-    @Override
-    public void drain() throws InterruptedException {
-        drainTrafficAndProgram();
-        sessions.drain();
-    }
-
     /** A program is killed at its stop timeout, so only a session can be overdue. */
     @Override
-    public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
+    public Optional<CompletionStage<?>> drain(StopLimit limit) throws InterruptedException {
         drainTrafficAndProgram();
-        var overdue = sessions.drainWithoutLimit();
+        var overdue = sessions.drain(limit);
         if (overdue.isPresent()) {
             resumeTraffic(); // The handover waits for the session, which may take arbitrarily long.
         }

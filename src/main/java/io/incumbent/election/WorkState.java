@@ -11,7 +11,7 @@ public enum WorkState {
     FAILED,
     /** The work has been told to stop, or has announced that it is stopping. */
     STOPPING,
-    /** A failback told the session to stop, and the session is still working after the stop timeout. */
+    /** The session is still working after the stop timeout, and keeps its term for as long as it responds. */
     OVERDUE,
     STOPPED;
 

@@ -2,7 +2,6 @@ package io.incumbent.proxy;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
-import io.incumbent.election.TermWork;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
@@ -14,7 +13,7 @@ import java.util.Optional;
 
 /** Starts, drains and stops the proxy. It does nothing unless {@code incumbent.proxy.port} is set. */
 @Singleton
-public final class ProxyService implements TermWork {
+public final class ProxyService {
 
     private static final Log LOG = Log.of(ProxyService.class);
 
@@ -74,12 +73,10 @@ public final class ProxyService implements TermWork {
         ifRunning(ProxyServer::awaitOpenRequests);
     }
 
-    @Override
     public void drain() throws InterruptedException {
         ifRunning(ProxyServer::drain);
     }
 
-    @Override
     public void resume() {
         server.ifPresent(ProxyServer::resume);
     }

@@ -6,7 +6,6 @@ import io.incumbent.cli.TestCli;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the systemd units. */
@@ -45,25 +44,7 @@ class SystemdUnitTest {
     }
 
     @Test
-    void instanceUnitOutlastsTheLongestDefaultShutdown() throws Exception {
-        var defaults = ConfigurationKeys.withDefaults();
-        var longest = Stream.of(
-                        "election.renew-interval",
-                        "election.call-timeout",
-                        "election.call-timeout",
-                        "dispatch.drain-timeout",
-                        "application.stop-timeout",
-                        "election.ttl",
-                        "election.drain-timeout")
-                .map(key -> defaults.getOrDefault("incumbent." + key, ""))
-                .map(value -> Duration.parse("PT" + value))
-                .reduce(Duration.ZERO, Duration::plus);
-
-        assertThat(STOP_TIMEOUT
-                        .matcher(Project.read(Path.of("deploy/systemd/incumbent.service")))
-                        .results())
-                .singleElement()
-                .satisfies(
-                        seconds -> assertThat(Long.parseLong(seconds.group(1))).isGreaterThan(longest.toSeconds()));
+    void instanceUnitWaitsForTheWorkOfASession() {
+        assertThat(Project.read(Path.of("deploy/systemd/incumbent.service"))).contains("\nTimeoutStopSec=infinity\n");
     }
 }

@@ -98,6 +98,25 @@ class ClientProtocolTest {
     }
 
     @Test
+    void announcesItsShutdownAndKeepsRenewingWhileTheWorkRuns() throws IOException {
+        var application = start(Integer.MAX_VALUE, 0);
+        try (var connection = new ScriptedSession(server, "orders closing")) {
+            application.awaitLog("running");
+            grant(connection);
+            application.awaitEvent("step", 7);
+
+            application.process().destroy();
+
+            int announcements = 0;
+            for (var request = "WORKING 7"; announcements < 3; request = connection.read()) {
+                assertThat(request).matches(announcements == 0 ? "(WORKING|STOPPING|CLOSING) 7" : "CLOSING 7");
+                announcements += request.equals("CLOSING 7") ? 1 : 0;
+                connection.send((request.equals("WORKING 7") ? "RUN" : "STOP") + " 7 600000\nWAKE");
+            }
+        }
+    }
+
+    @Test
     void keepsTheConnectionOpenAfterAnErrorUntilTheWorkHasEnded() throws IOException {
         var application = start(300, 0);
         try (var connection = accept()) {

@@ -8,6 +8,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 
 /** The instance's end of a session. Its validity period is 10 minutes, so no timer causes a request during a test. */
@@ -20,10 +21,14 @@ final class ScriptedSession implements AutoCloseable {
 
     /** Accepts a client, and leaves its first IDLE request unanswered. */
     ScriptedSession(ServerSocketChannel server, String groupAndFeatures) throws IOException {
+        this(server, Duration.ofMinutes(10), groupAndFeatures);
+    }
+
+    ScriptedSession(ServerSocketChannel server, Duration period, String groupAndFeatures) throws IOException {
         channel = server.accept();
         requests = new BufferedReader(Channels.newReader(channel, StandardCharsets.US_ASCII));
         assertThat(read()).isEqualTo("ATTACH 1");
-        send("ATTACHED 1 600000 " + groupAndFeatures);
+        send("ATTACHED 1 " + period.toMillis() + " " + groupAndFeatures);
         assertThat(read()).isEqualTo(groupAndFeatures.endsWith(" strict") ? "IDLE strict" : "IDLE");
     }
 

@@ -16,6 +16,8 @@ final class SessionGroup implements AutoCloseable {
     /** An instance and its socket. */
     record Sidecar(InstanceProcess instance, Path socket) {}
 
+    private static final int SHORT_TTL_SECONDS = 7;
+
     final InstanceCluster cluster;
     private final RedisServer redis = RedisServer.start();
     private final ProcessGroup processes =
@@ -24,6 +26,24 @@ final class SessionGroup implements AutoCloseable {
 
     SessionGroup(Map<String, String> settings) throws IOException {
         cluster = InstanceCluster.stable(redis, settings);
+    }
+
+    /** Creates a group in which an enforced limit ends a term within seconds. */
+    static SessionGroup withShortStopTimeout(Map<String, String> settings) throws IOException {
+        var timing = Map.of(
+                "INCUMBENT_ELECTION_TTL", SHORT_TTL_SECONDS + "s",
+                "INCUMBENT_FENCE_LIMIT", "2s",
+                "INCUMBENT_APPLICATION_STOP_TIMEOUT", "1s");
+        return new SessionGroup(InstanceCluster.withOverrides(
+                InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, timing), settings));
+    }
+
+    /** Waits until the term has been renewed a whole TTL after its work became overdue, which no enforced limit allows. */
+    void awaitOverdueForOneTtl(long term) {
+        cluster.awaitRows("SELECT work FROM instance_metadata JOIN leadership USING (instance)", "overdue");
+        var oneTtlLater =
+                cluster.rows("SELECT now() + '" + SHORT_TTL_SECONDS + " s'").getFirst();
+        cluster.awaitRows("SELECT term FROM leadership WHERE renewed_at > '" + oneTtlLater + "'", Long.toString(term));
     }
 
     Sidecar startInstance(String name, int priority) throws IOException {

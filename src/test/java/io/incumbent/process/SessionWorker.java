@@ -22,7 +22,9 @@ import org.postgresql.ds.PGSimpleDataSource;
  * <p>If {@code FAIL_AFTER_STEPS} is set, the work ends with an error after that many steps, or earlier if it is told to
  * stop. With {@code EXIT_ON_FAILURE}, this application exits instead.
  *
- * <p>If {@code HOLD_FILE} is set, this application does not stop while that file exists.
+ * <p>If {@code HOLD_FILE} is set, the work does not stop while that file exists.
+ *
+ * <p>If {@code EXIT_ON_STOP} is set, this application exits from its stop callback.
  *
  * <p>If {@code DATABASE_URL} is set, each step of this application also makes a fenced write.
  */
@@ -72,6 +74,9 @@ final class SessionWorker {
 
     private void stop(Term term) throws InterruptedException {
         report("stopping", term, Instant.now());
+        if (System.getenv("EXIT_ON_STOP") != null) {
+            System.exit(1);
+        }
         Thread.sleep(stopMillis);
         while (holdFile.filter(Files::exists).isPresent()) {
             Thread.sleep(10);

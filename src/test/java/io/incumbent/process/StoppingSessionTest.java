@@ -19,14 +19,13 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests failbacks and deliveries while an application is slow to stop. */
+/** Tests failbacks, forced commands and deliveries while an application is slow to stop. */
 @Extended
 @NeedsProcesses
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
 class StoppingSessionTest {
 
-    private static final int TTL_SECONDS = 7;
     private static final int DEFAULT_PRIORITY = 0;
     private static final int HIGH_PRIORITY = 10;
     private static final long ANY_TERM = 0;
@@ -40,12 +39,7 @@ class StoppingSessionTest {
 
     @Test
     void failbackWaitsForAStepThatOutlastsTheStopTimeout() throws IOException {
-        var settings = Map.of(
-                "INCUMBENT_ELECTION_TTL", TTL_SECONDS + "s",
-                "INCUMBENT_FENCE_LIMIT", "2s",
-                "INCUMBENT_ELECTION_FAILBACK_DELAY", "0s",
-                "INCUMBENT_APPLICATION_STOP_TIMEOUT", "1s");
-        try (var group = new SessionGroup(InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, settings))) {
+        try (var group = SessionGroup.withShortStopTimeout(Map.of("INCUMBENT_ELECTION_FAILBACK_DELAY", "0s"))) {
             // The preferred instance has no application yet, so the other one is elected.
             var preferred = group.startInstance("b", HIGH_PRIORITY);
             var slowApplication = attachSlowApplication(group, group.startInstance("a", DEFAULT_PRIORITY));
@@ -53,10 +47,7 @@ class StoppingSessionTest {
 
             // This starts a failback, and the slow application misses its stop timeout.
             var preferredApplication = attachApplication(group, preferred);
-            awaitWorkState(group, "a", "overdue");
-
-            // Any other kind of handover would end the term within one more TTL.
-            awaitRenewalAfterOneMoreTtl(group, term);
+            group.awaitOverdueForOneTtl(term);
             letSlowApplicationStop();
 
             // The application reports "in-time" only if its term is still valid when it has stopped.
@@ -64,6 +55,27 @@ class StoppingSessionTest {
             var stop = slowApplication.awaitEvent("in-time", term);
             assertThat(successorStart.micros()).isGreaterThan(stop.micros());
             assertThat(group.cluster.rows("SELECT cause FROM work_failures")).isEmpty();
+        }
+    }
+
+    @Test
+    void forcedCommandOverridesAPendingShutdown() throws IOException {
+        try (var group = SessionGroup.withShortStopTimeout(Map.of())) {
+            var a = group.startInstance("a", DEFAULT_PRIORITY);
+            var b = group.startInstance("b", DEFAULT_PRIORITY);
+            long term = awaitWork(attachSlowApplication(group, a)).term();
+            var successor = attachApplication(group, b);
+            group.cluster.awaitStandbys(1);
+            a.instance().stop();
+            awaitWorkState(group, "a", "overdue");
+            assertThat(group.cluster.execute(Map.of(), 0, "status")).contains("--force --term " + term);
+
+            group.cluster.execute(Map.of(), 0, "step-down", "--force", "--term", Long.toString(term));
+
+            successor.awaitEvent("step", term + 1);
+            a.instance().awaitExit();
+            assertThat(group.cluster.rows("SELECT term FROM leadership_history WHERE work_overran"))
+                    .containsExactly(Long.toString(term));
         }
     }
 
@@ -126,13 +138,6 @@ class StoppingSessionTest {
 
     private static void awaitWorkState(SessionGroup group, String instanceName, String state) {
         group.cluster.awaitRows("SELECT work FROM instance_metadata WHERE name = '" + instanceName + "'", state);
-    }
-
-    private static void awaitRenewalAfterOneMoreTtl(SessionGroup group, long term) {
-        var oneTtlLater =
-                group.cluster.rows("SELECT now() + '" + TTL_SECONDS + " s'").getFirst();
-        group.cluster.awaitRows(
-                "SELECT term FROM leadership WHERE renewed_at > '" + oneTtlLater + "'", Long.toString(term));
     }
 
     private static void sendWebhook(Sidecar sidecar) {

@@ -24,6 +24,7 @@ record CommandTable(ConnectionPool connections, String group) {
     private static final String FILE = "election/leadership_orders.sql";
     private static final SqlStatement SELECT_CANDIDATES = SqlStatement.load(FILE, "select_candidates");
     private static final SqlStatement INSERT_HANDOVER = SqlStatement.load(FILE, "insert_handover");
+    private static final SqlStatement INSERT_FORCED_HANDOVER = SqlStatement.load(FILE, "insert_forced_handover");
     private static final SqlStatement SET_PAUSED = SqlStatement.load(FILE, "set_paused");
     private static final SqlStatement SET_CORDONED = SqlStatement.load(FILE, "set_cordoned");
     private static final SqlStatement SELECT_PENDING_HANDOVER = SqlStatement.load(FILE, "select_pending_handover");
@@ -66,9 +67,10 @@ record CommandTable(ConnectionPool connections, String group) {
     }
 
     /** Stores a step-down or a transfer, and returns its ID. */
-    long addHandover(Command command, long term, Duration cooldown) throws SQLException {
-        var insert =
-                withCommand(INSERT_HANDOVER, command).with("term", term).with("cooldown_seconds", cooldown.toSeconds());
+    long addHandover(Command command, long term, Duration cooldown, boolean forced) throws SQLException {
+        var insert = withCommand(forced ? INSERT_FORCED_HANDOVER : INSERT_HANDOVER, command)
+                .with("term", term)
+                .with("cooldown_seconds", cooldown.toSeconds());
         return queryFirst(insert, row -> row.getLong("id")).orElseThrow();
     }
 

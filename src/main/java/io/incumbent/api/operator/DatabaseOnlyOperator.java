@@ -68,12 +68,12 @@ public final class DatabaseOnlyOperator {
             case STEP_DOWN -> {
                 var request = parse(body, StepDownRequest.class);
                 var command = new Command(action, Optional.empty(), request.reason(), caller);
-                yield service.handOver(command, request.term(), request.cooldown());
+                yield service.handOver(command, request.term(), request.cooldown(), request.forced());
             }
             case TRANSFER -> {
                 var request = parse(body, TransferRequest.class);
                 var command = new Command(action, Optional.of(request.successor()), request.reason(), caller);
-                yield service.handOver(command, request.term(), Duration.ZERO);
+                yield service.handOver(command, request.term(), Duration.ZERO, request.forced());
             }
             case PAUSE, RESUME -> {
                 var request = parse(body, CommandRequest.class);

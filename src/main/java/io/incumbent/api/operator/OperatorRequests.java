@@ -24,17 +24,19 @@ final class OperatorRequests {
      * @param cooldown how long the former leader remains ineligible for election
      */
     @RegisterForReflection
-    record StepDownRequest(Optional<String> reason, Optional<Long> term, Duration cooldown) {
+    record StepDownRequest(Optional<String> reason, Optional<Long> term, Duration cooldown, boolean forced) {
 
         @JsonCreator
         static StepDownRequest of(
                 @JsonProperty("reason") JsonField reason,
                 @JsonProperty("term") JsonField term,
-                @JsonProperty("forSeconds") JsonField forSeconds) {
+                @JsonProperty("forSeconds") JsonField forSeconds,
+                @JsonProperty("force") JsonField force) {
             return new StepDownRequest(
                     reason.asSingleLine(MAX_REASON_LENGTH),
                     term.asLong(1, Term.MAX_NUMBER),
-                    forSeconds.asSeconds(0, MAX_COOLDOWN_SECONDS).orElse(Duration.ZERO));
+                    forSeconds.asSeconds(0, MAX_COOLDOWN_SECONDS).orElse(Duration.ZERO),
+                    force.asBoolean().orElse(false));
         }
     }
 
@@ -44,17 +46,19 @@ final class OperatorRequests {
      * @param term the term to end, or empty for the current term
      */
     @RegisterForReflection
-    record TransferRequest(String successor, Optional<String> reason, Optional<Long> term) {
+    record TransferRequest(String successor, Optional<String> reason, Optional<Long> term, boolean forced) {
 
         @JsonCreator
         static TransferRequest of(
                 @JsonProperty("reason") JsonField reason,
                 @JsonProperty("term") JsonField term,
-                @JsonProperty("to") JsonField to) {
+                @JsonProperty("to") JsonField to,
+                @JsonProperty("force") JsonField force) {
             return new TransferRequest(
                     to.asSingleLine(MAX_INSTANCE_ID_LENGTH).orElseThrow(() -> to.invalid("an instance ID")),
                     reason.asSingleLine(MAX_REASON_LENGTH),
-                    term.asLong(1, Term.MAX_NUMBER));
+                    term.asLong(1, Term.MAX_NUMBER),
+                    force.asBoolean().orElse(false));
         }
     }
 

@@ -46,7 +46,7 @@ class OperatorResource {
         var body = bodies.readOptional(request, StepDownRequest.class);
         var command = new Command(
                 OperatorAction.STEP_DOWN, Optional.empty(), body.reason(), callerDescriber.describe(request));
-        return toResponse(operatorService.handOver(command, body.term(), body.cooldown()));
+        return toResponse(operatorService.handOver(command, body.term(), body.cooldown(), body.forced()));
     }
 
     @POST
@@ -58,7 +58,7 @@ class OperatorResource {
                 Optional.of(body.successor()),
                 body.reason(),
                 callerDescriber.describe(request));
-        return toResponse(operatorService.handOver(command, body.term(), Duration.ZERO));
+        return toResponse(operatorService.handOver(command, body.term(), Duration.ZERO, body.forced()));
     }
 
     @POST

@@ -51,8 +51,10 @@ public interface OperatorService {
      *
      * @param term the term to end, or empty for the current term
      * @param cooldown how long the former leader remains ineligible for election
+     * @param forced whether to enforce the stop timeout, even if an application session is still working
      */
-    Outcome handOver(Command command, Optional<Long> term, Duration cooldown) throws SQLException, InterruptedException;
+    Outcome handOver(Command command, Optional<Long> term, Duration cooldown, boolean forced)
+            throws SQLException, InterruptedException;
 
     Outcome pauseOrResume(Command command) throws SQLException, InterruptedException;
 

@@ -79,7 +79,7 @@ final class PostgresOperatorService implements OperatorService {
     }
 
     @Override
-    public Outcome handOver(Command command, Optional<Long> requestedTerm, Duration cooldown)
+    public Outcome handOver(Command command, Optional<Long> requestedTerm, Duration cooldown, boolean forced)
             throws SQLException, InterruptedException {
         var deadline = Deadline.after(HANDOVER_TIMEOUT, ticker.nanos());
         var latest = table.latestLeader();
@@ -112,7 +112,7 @@ final class PostgresOperatorService implements OperatorService {
             var reason = candidates.stream().findFirst().map(Candidate::ineligibilityReason);
             return new Outcome.Rejected("cannot-lead", noSuccessorMessage(command.instance(), reason));
         }
-        long id = table.addHandover(command, leader.term(), cooldown);
+        long id = table.addHandover(command, leader.term(), cooldown, forced);
         notifyInstances.run();
         return awaitHandover(command, leader, id, deadline);
     }

@@ -4,7 +4,8 @@ import java.util.Locale;
 
 /** How the former leader's work has delayed a handover. */
 enum SlowStop {
-    STOPPING("The leader's work is still stopping. The leadership history will show if it exceeds the time limit."),
+    STOPPING("The leader's work is still stopping. The handover waits for an application session that responds."
+            + " If its work is stuck, kill the application, or repeat the command with --force."),
     OVERRAN("The former leader's work did not stop within the time limit. If it was a program, it was killed. If it was"
             + " an application session, it may still be working, and only fencing protects against its writes.");
 

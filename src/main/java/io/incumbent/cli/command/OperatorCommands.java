@@ -72,6 +72,9 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
         invocation
                 .option(Options.FOR, Duration.class)
                 .ifPresent(cooldown -> body.put("forSeconds", Math.ceilDiv(cooldown.toMillis(), 1000)));
+        if (invocation.has(Options.FORCE)) {
+            body.put("force", true);
+        }
         return body;
     }
 

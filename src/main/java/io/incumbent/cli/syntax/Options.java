@@ -53,6 +53,7 @@ public final class Options {
     public static final String RECEIVED_BEFORE = "--received-before";
     public static final String COMPLETED_AFTER = "--completed-after";
     public static final String COMPLETED_BEFORE = "--completed-before";
+    public static final String FORCE = "--force";
     public static final String YES = "--yes";
 
     public static final int DEFAULT_LIMIT = 20;
@@ -111,8 +112,8 @@ public final class Options {
             case STEP_DOWN -> List.of(reason(), duration(FOR, Duration.ZERO, Duration.ofDays(1), """
                     Keep the former leader ineligible for this long, such as 10m (at most 24h), even if the new leader \
                     crashes. The cooldown applies only once a successor has taken over. To end it early, run \
-                    'incumbent uncordon'."""), term());
-            case TRANSFER -> List.of(instance(), reason(), term());
+                    'incumbent uncordon'."""), term(), force());
+            case TRANSFER -> List.of(instance(), reason(), term(), force());
             case PAUSE, RESUME, RETIRE -> List.of(reason());
             case CORDON, UNCORDON -> List.of(instance(), reason());
             case SIGNALS -> signals();
@@ -236,6 +237,12 @@ public final class Options {
 
     private static OptionSpec reason() {
         return text(REASON, "TEXT", "A reason to record with the command.");
+    }
+
+    private static OptionSpec force() {
+        return flag(FORCE, """
+                Do not wait for an application session beyond its stop timeout plus one validity period. Its work \
+                can then overlap with that of the next leader.""");
     }
 
     private static OptionSpec term() {

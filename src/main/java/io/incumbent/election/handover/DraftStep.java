@@ -1,6 +1,7 @@
 package io.incumbent.election.handover;
 
 import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.handover.HandoverState.PendingRequest;
 import io.incumbent.election.handover.Search.Successor;
@@ -55,7 +56,11 @@ final class DraftStep {
     }
 
     void drain(Search search, Optional<Successor> successor) {
-        emit(request().isFailback() ? new HandoverCommand.DrainWithoutLimit() : new HandoverCommand.DrainWork());
+        drain(search, successor, request().stopLimit());
+    }
+
+    void drain(Search search, Optional<Successor> successor, StopLimit limit) {
+        emit(new HandoverCommand.DrainWork(limit));
         phase = new Phase.Draining(search, successor, Optional.of(after(LONG_DRAIN)));
     }
 
@@ -106,7 +111,7 @@ final class DraftStep {
                                 && request.leadershipIn(role).isPresent());
     }
 
-    /** Returns the current request, which is the oldest one. */
+    /** Returns the current request. */
     StepDownRequest request() {
         return requests.getFirst().request();
     }

@@ -1,5 +1,6 @@
 package io.incumbent.election.handover;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.store.Notification;
@@ -24,14 +25,8 @@ sealed interface HandoverCommand {
     /** Publishes a message again, and stores it in this instance's row in case notifications do not arrive. */
     record Resend(HandoverMessage message) implements HandoverCommand {}
 
-    /** Drains the work. The response is {@link HandoverEvent.DrainFinished}. */
-    record DrainWork() implements HandoverCommand {}
-
-    /**
-     * Like {@link DrainWork}, but for a failback, which lets a session take as long as it needs. If the session is
-     * still working after the stop timeout, the response is {@link HandoverEvent.DrainOverdue}.
-     */
-    record DrainWithoutLimit() implements HandoverCommand {}
+    /** Drains the work. The response is {@link HandoverEvent.DrainFinished} or {@link HandoverEvent.DrainOverdue}. */
+    record DrainWork(StopLimit limit) implements HandoverCommand {}
 
     record ResumeWork() implements HandoverCommand {}
 

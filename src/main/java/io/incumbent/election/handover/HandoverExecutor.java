@@ -1,5 +1,6 @@
 package io.incumbent.election.handover;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
@@ -35,7 +36,9 @@ final class HandoverExecutor {
 
     private static final TermWork NO_WORK = new TermWork() {
         @Override
-        public void drain() {}
+        public Optional<CompletionStage<?>> drain(StopLimit limit) {
+            return Optional.empty();
+        }
 
         @Override
         public void resume() {}
@@ -113,8 +116,7 @@ final class HandoverExecutor {
                         () -> stores.terms().announceStepDown(term),
                         standbys -> results.accept(new HandoverEvent.StandbysListed(sentAt, standbys)));
             case HandoverCommand.Publish(var notification) -> stores.publish(notification);
-            case HandoverCommand.DrainWork _ -> startDrain(work, /* limited= */ true);
-            case HandoverCommand.DrainWithoutLimit _ -> startDrain(work, /* limited= */ false);
+            case HandoverCommand.DrainWork(var limit) -> startDrain(work, limit);
             case HandoverCommand.ResumeWork _ -> work.resume();
             case HandoverCommand.StepDown(var event, var successor) -> {
                 LOG.info(LogMessage.of("stepping down").with("successor", successor.orElse("none")));
@@ -158,9 +160,9 @@ final class HandoverExecutor {
         inbox.accept(new Event.Tick()); // The election loop has to schedule the next poll.
     }
 
-    private void startDrain(TermWork termWork, boolean limited) {
+    private void startDrain(TermWork termWork, StopLimit limit) {
         try {
-            threads.execute(() -> drain(termWork, limited));
+            threads.execute(() -> drain(termWork, limit));
         } catch (RuntimeException | Error e) {
             LOG.error(LogMessage.of("cannot start a thread to drain the work, so the handover is abandoned"), e);
             results.accept(new HandoverEvent.DrainFinished(false));
@@ -168,15 +170,11 @@ final class HandoverExecutor {
     }
 
     /** Drains the work and reports one result. After {@code DrainOverdue}, it also reports when the work stops. */
-    private void drain(TermWork termWork, boolean limited) {
+    private void drain(TermWork termWork, StopLimit limit) {
         boolean succeeded = false;
         Optional<CompletionStage<?>> overdueStop = Optional.empty();
         try {
-            if (limited) {
-                termWork.drain();
-            } else {
-                overdueStop = termWork.drainWithoutLimit();
-            }
+            overdueStop = termWork.drain(limit);
             succeeded = true;
         } catch (InterruptedException | RuntimeException e) {
             LOG.error(LogMessage.of("cannot drain the work in progress, so the handover is abandoned"), e);
@@ -187,8 +185,9 @@ final class HandoverExecutor {
                             : new HandoverEvent.DrainFinished(succeeded));
         }
         overdueStop.ifPresent(stopped -> {
-            LOG.warn("the application has not stopped within incumbent.application.stop-timeout, so the failback"
-                    + " waits for it. To enforce the time limit, run 'incumbent step-down'.");
+            LOG.warn(
+                    "the application has not stopped within incumbent.application.stop-timeout, so the handover"
+                            + " waits for it. If its work is stuck, kill the application, or run 'incumbent step-down --force'.");
             var _ = stopped.thenRun(() ->
                     threads.schedule(Duration.ZERO, () -> results.accept(new HandoverEvent.OverdueWorkStopped())));
         });

@@ -1,5 +1,6 @@
 package io.incumbent.election.handover;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.handover.HandoverState.PendingRequest;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.store.Notification.HandoverMessage;
@@ -52,7 +53,7 @@ final class HandoverTransition {
                 }
             }
             case HandoverEvent.FailbackCanceled _ -> {
-                if (draft.phase instanceof Phase.AwaitingStop) {
+                if (draft.phase instanceof Phase.AwaitingStop && draft.request().isFailback()) {
                     resumeWorkAndFinish("automatic failover is paused");
                 }
             }
@@ -94,9 +95,7 @@ final class HandoverTransition {
                 draft.emit(new HandoverCommand.LogLongWait(draining));
                 draft.phase = new Phase.Draining(draining.search(), draining.successor(), Optional.empty());
             }
-            case Phase.AwaitingStop _
-            when draft.requests.size() > 1 || draft.leadership().isEmpty() ->
-                resumeWorkAndFinish("another request to step down takes precedence");
+            case Phase.AwaitingStop awaiting -> awaitStop(awaiting);
             case Phase.AwaitingReply awaiting -> awaitReply(awaiting, due);
             case Phase.AwaitingRouting awaiting
             when !draft.holds(awaiting.nomination().term()) -> onTermEnded();
@@ -112,8 +111,30 @@ final class HandoverTransition {
                 draft.requests.clear();
             }
             case Phase.Idle _, Phase.Delaying _, Phase.Querying _, Phase.AwaitingStandby _, Phase.Draining _ -> {}
-            case Phase.AwaitingStop _, Phase.AwaitingRouting _, Phase.SteppingDown _ -> {}
-            case Phase.Leaving _, Phase.WritingHeartbeat _ -> {}
+            case Phase.AwaitingRouting _, Phase.SteppingDown _, Phase.Leaving _, Phase.WritingHeartbeat _ -> {}
+        }
+    }
+
+    /**
+     * Decides whether a handover keeps waiting for overdue work. A failback yields to any other request. An operator's
+     * command lets one that enforces the limit go first, and starts again if that is rejected. A shutdown never yields,
+     * but adopts the limit.
+     */
+    private void awaitStop(Phase.AwaitingStop awaiting) {
+        var urgent = draft.requests.stream()
+                .skip(1)
+                .filter(it -> it.request().overridesWait()
+                        && it.request().leadershipIn(draft.role).isPresent())
+                .findFirst();
+        if (draft.request().isShutdown()) {
+            urgent.ifPresent(_ -> draft.drain(awaiting.search(), awaiting.successor(), StopLimit.ENFORCE));
+        } else if (draft.leadership().isEmpty() || (draft.request().isFailback() && draft.requests.size() > 1)) {
+            resumeWorkAndFinish("another request to step down takes precedence");
+        } else if (urgent.isPresent()) {
+            draft.emit(new HandoverCommand.ResumeWork());
+            draft.requests.remove(urgent.get());
+            draft.requests.addFirst(urgent.get());
+            draft.phase = new Phase.Idle();
         }
     }
 
@@ -209,7 +230,7 @@ final class HandoverTransition {
         draft.phase = new Phase.Delaying(draft.after(draft.request().stepDownDelay()));
     }
 
-    /** After a failed drain the work may still be running, so even a forced request must not release the term. */
+    /** After a failed drain the work may still be running, so even a mandatory request must not release the term. */
     private void onDrainFinished(Phase.Draining draining, boolean succeeded) {
         if (!succeeded) {
             if (!draft.request().isShutdown()) {

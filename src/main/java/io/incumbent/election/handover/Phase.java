@@ -84,9 +84,8 @@ sealed interface Phase {
     record Draining(Search search, Optional<Search.Successor> successor, Optional<Deadline> wakeAt) implements Phase {}
 
     /**
-     * The drain for a failback is overdue, because the application has not stopped its work within the stop timeout.
-     * The leader keeps its term, and drains again once the work has stopped. Any other request to step down cancels the
-     * failback, so that an operator or a shutdown can still replace a leader whose work is stuck.
+     * The drain is overdue, because the application has not stopped its work within the stop timeout. The leader keeps
+     * its term, and drains again once the work has stopped. A forced command or a failed health check ends the wait.
      */
     record AwaitingStop(Search search, Optional<Search.Successor> successor) implements Phase {}
 

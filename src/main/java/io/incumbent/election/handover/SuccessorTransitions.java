@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The handover rules that find a successor, ask it to prepare, nominate it, and move on to another if it fails. If
- * none is found, the leader steps down anyway for a <em>forced</em> request, and otherwise rejects the request.
+ * none is found, the leader steps down anyway for a <em>mandatory</em> request, and otherwise rejects the request.
  */
 record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) {
 
@@ -64,14 +64,14 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
             return;
         }
         var next = search.withLongerBackoff();
-        boolean forced = draft.request().forced();
+        boolean mandatory = draft.request().mandatory();
         boolean reachesMaxBackoff = next.hasMaxBackoff() && !search.hasMaxBackoff();
-        if (forced && reachesMaxBackoff && search.failures().isEmpty()) {
+        if (mandatory && reachesMaxBackoff && search.failures().isEmpty()) {
             draft.emit(new HandoverCommand.LogAwaitingStandby(draft.request().searchTimeout(machine.timing())));
         }
         // A standby that failed earlier is better than stepping down without a successor. Once the backoff is at its
-        // maximum, a forced request therefore retries those standbys, unless the work was drained for them.
-        query(forced && search.hasMaxBackoff() ? next.withoutHarmlessFailures() : next);
+        // maximum, a mandatory request therefore retries those standbys, unless the work was drained for them.
+        query(mandatory && search.hasMaxBackoff() ? next.withoutHarmlessFailures() : next);
     }
 
     void endSearchWithoutSuccessor(Search search) {
@@ -83,12 +83,12 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
      * over. Otherwise, this drains the work or rejects the request.
      */
     private void endSearch(Search search, Optional<Successor> successor, boolean queryFailed) {
-        boolean forced = draft.request().forced();
-        boolean canStepDown = draft.leadership().isPresent() && (successor.isPresent() || forced);
+        boolean mandatory = draft.request().mandatory();
+        boolean canStepDown = draft.leadership().isPresent() && (successor.isPresent() || mandatory);
         boolean canPrepare = successor.isPresent() && successor.get().supportsPreparation();
         if (canPrepare && canQuery() && !isOutOfTime(search)) {
             var giveUpAt = draft.after(machine.preparationTimeout());
-            send(search, Kind.PREPARE, successor.get(), forced ? giveUpAt.earlier(search.deadline()) : giveUpAt);
+            send(search, Kind.PREPARE, successor.get(), mandatory ? giveUpAt.earlier(search.deadline()) : giveUpAt);
         } else if (draft.request().isShutdown() || canStepDown) {
             draft.drain(search, successor);
         } else if (queryFailed) {
@@ -100,9 +100,9 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
         }
     }
 
-    /** Returns whether the request is forced and must now proceed, with or without a successor. */
+    /** Returns whether the request is mandatory and must now proceed, with or without a successor. */
     private boolean isOutOfTime(Search search) {
-        return draft.request().forced()
+        return draft.request().mandatory()
                 && (draft.skipsWaits() || search.deadline().hasPassed(now));
     }
 
@@ -148,7 +148,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
         }
     }
 
-    /** Looks for another standby. Unless the request is forced, one more query is sent even after the deadline. */
+    /** Looks for another standby. Unless the request is mandatory, one more query is sent even after the deadline. */
     private void onSuccessorFailed(Phase.AwaitingReply awaiting, String problem) {
         var failed = awaiting.request().successor();
         var search = awaiting.search()

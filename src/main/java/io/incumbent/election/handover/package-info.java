@@ -37,6 +37,9 @@
  * repeated until the search times out. Only one handover runs at a time, and further requests wait for it. When a step
  * times out or takes unusually long, the leader logs what it is waiting for.
  *
+ * <p>A planned handover waits in step 4 for as long as an application session responds ({@code StopLimit}). Only a
+ * forced command and failing work enforce the stop timeout, and they do not queue behind a handover that is waiting.
+ *
  * <h2>Triggers</h2>
  *
  * <p>{@code GroupPoller} reads operator commands and the state of the other instances once per renew interval, with one

@@ -79,7 +79,8 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optio
                 row.getLong("id"),
                 new Term(row.getLong("term")),
                 Sql.optionalString(row, "successor"),
-                row.getBoolean("expired"));
+                row.getBoolean("expired"),
+                row.getBoolean("forced"));
     }
 
     private static ActiveCommands readCommands(ResultSet row, List<StepDown> stepDowns) throws SQLException {

@@ -15,14 +15,16 @@ sealed interface Grant {
      * The session may be working.
      *
      * @param deadline the latest deadline that the session was given
-     * @param stopTimeoutAt when the deadline stops being extended, or empty if the work is not being stopped
-     * @param toldToStop whether the session has been sent {@link Response.Stop}
+     * @param stop empty if the work is not being stopped
      */
-    record Active(Term term, long session, Deadline deadline, Optional<Deadline> stopTimeoutAt, boolean toldToStop)
-            implements Grant {
+    record Active(Term term, long session, Deadline deadline, Optional<Stop> stop) implements Grant {
 
         boolean isStopping() {
-            return stopTimeoutAt.isPresent();
+            return stop.isPresent();
+        }
+
+        boolean wasToldToStop() {
+            return stop.filter(Stop::told).isPresent();
         }
     }
 

@@ -28,6 +28,9 @@ sealed interface Request {
      */
     record Working(Term term, boolean stopping) implements Request {}
 
+    /** The application is shutting down, and its work has been told to stop but has not ended yet. */
+    record Closing(Term term) implements Request {}
+
     /** The work has failed, but has not ended yet. It may never end, so the failure counts immediately. */
     record Failing(Term term) implements Request {}
 
@@ -52,6 +55,7 @@ sealed interface Request {
             case "ATTACH" -> new Attach(number);
             case "WORKING" -> new Working(new Term(number), /* stopping= */ false);
             case "STOPPING" -> new Working(new Term(number), /* stopping= */ true);
+            case "CLOSING" -> new Closing(new Term(number));
             case "FAILING" -> new Failing(new Term(number));
             case "FAILED" -> new Failed(new Term(number));
             default -> new Invalid();

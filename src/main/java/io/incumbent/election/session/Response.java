@@ -15,8 +15,12 @@ sealed interface Response {
     /** The session may work under the term. */
     record Run(Term term, Duration validFor) implements Response {}
 
-    /** The session must stop its work, and must be done within {@code validFor}. */
-    record Stop(Term term, Duration validFor) implements Response {}
+    /**
+     * The session must stop its work, and must be done within {@code validFor}.
+     *
+     * @param interrupt whether the client should interrupt the work, if it can
+     */
+    record Stop(Term term, Duration validFor, boolean interrupt) implements Response {}
 
     /** The session must not start work. */
     record Wait() implements Response {}
@@ -38,9 +42,10 @@ sealed interface Response {
         return switch (this) {
             case Attached(var period, var group, var stopTimeout) ->
                 "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group + " failures stop-timeout="
-                        + stopTimeout.toMillis() + " strict";
+                        + stopTimeout.toMillis() + " strict closing";
             case Run(var term, var validFor) -> "RUN " + term + " " + validFor.toMillis();
-            case Stop(var term, var validFor) -> "STOP " + term + " " + validFor.toMillis();
+            case Stop(var term, var validFor, boolean interrupt) ->
+                "STOP " + term + " " + validFor.toMillis() + (interrupt ? " interrupt" : "");
             case Wait _ -> "WAIT";
             case Wake _ -> "WAKE";
             case Rejected(var reason) -> "ERROR " + reason;

@@ -20,6 +20,9 @@ sealed interface SessionCommand {
     /** Records a failure, unless one has already been recorded for its term. */
     record ReportFailure(WorkFailure failure) implements SessionCommand {}
 
+    /** Reports that the application is shutting down, so that its health checks no longer count. */
+    record ReportClosing() implements SessionCommand {}
+
     record LogGranted(long session, Term term) implements SessionCommand {}
 
     /** Reports that the work was not confirmed to have stopped by its deadline. */

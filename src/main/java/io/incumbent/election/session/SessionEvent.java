@@ -1,5 +1,7 @@
 package io.incumbent.election.session;
 
+import io.incumbent.election.StopLimit;
+
 /** An input to the {@link SessionMachine}. Sessions are identified by the number of their connection. */
 sealed interface SessionEvent {
 
@@ -15,10 +17,7 @@ sealed interface SessionEvent {
     record Dropped(long session) implements SessionEvent {}
 
     /** A handover has begun, so the work must stop and stay stopped. */
-    record DrainRequested() implements SessionEvent {}
-
-    /** Like {@link DrainRequested}, but the work may exceed its stop timeout for as long as the session responds. */
-    record FailbackRequested() implements SessionEvent {}
+    record DrainRequested(StopLimit limit) implements SessionEvent {}
 
     /** The handover is over. If it was abandoned, the session may resume under the same term. */
     record Resumed() implements SessionEvent {}

@@ -7,6 +7,7 @@ import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.restart.RuntimeDirectory;
 import io.incumbent.election.store.Threads;
+import io.incumbent.election.work.WorkEvent;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import java.io.UncheckedIOException;
@@ -77,6 +78,7 @@ final class SessionExecutor {
                             .with("term", term));
                 });
             case SessionCommand.ReportFailure(var failure) -> reportFailure(failure);
+            case SessionCommand.ReportClosing _ -> eligibility.work().apply(new WorkEvent.Closing());
             case SessionCommand.LogGranted(long id, var term) ->
                 LOG.info(LogMessage.of("application session is active")
                         .with("session", id)

@@ -1,5 +1,6 @@
 package io.incumbent.election.session;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
  * a list of commands. It uses no I/O, threads, clocks, or logging. {@link SessionTransition} contains the rules.
  *
  * @param period the configured leadership validity period
- * @param stopTimeout how long the deadline of a session is still extended after its work was told to stop
+ * @param stopTimeout how long work may take to stop before its {@link StopLimit} applies
  */
 record SessionMachine(String group, Duration period, Duration stopTimeout) {
 
@@ -32,12 +33,12 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
     /** Returns when the next {@link SessionEvent.Tick} is due, or empty if none is needed. */
     Optional<Deadline> wakeAt(SessionState state, Optional<Held> held) {
         var grantDeadline = switch (state.grant()) {
-            // During a failback, the stop timeout is waived and the session's deadline keeps being extended. A
-            // tick is still due at the stop timeout, to report the work as overdue.
-            case Grant.Active active
-            when state.stopLimit() == SessionState.StopLimit.WAIVED ->
-                active.stopTimeoutAt().map(active.deadline()::earlier);
-            case Grant.Active active -> Optional.of(active.deadline());
+            // A tick is due at the stop timeout, to report the work as overdue.
+            case Grant.Active active ->
+                Optional.of(active.stop()
+                        .filter(stop -> stop.limit() != StopLimit.ENFORCE && !state.overdue())
+                        .map(stop -> stop.timeoutAt().earlier(active.deadline()))
+                        .orElse(active.deadline()));
             case Grant.Spent spent ->
                 held.filter(it -> it.term().equals(spent.term())).map(_ -> spent.endAt());
             case Grant.None _, Grant.Paused _ -> Optional.<Deadline>empty();

@@ -12,7 +12,7 @@ import java.util.SortedMap;
  * @param sessions the attached sessions, in the order in which they connected
  * @param draining whether a handover keeps the work stopped
  * @param available whether the instance has reported that a session is able to work
- * @param stopLimit whether the stop timeout applies to the current stop
+ * @param overdue whether the work has exceeded the stop timeout, and its deadline is still extended
  * @param restartAt the earliest time for the next start, or empty if the work may start immediately
  */
 record SessionState(
@@ -20,22 +20,11 @@ record SessionState(
         Grant grant,
         boolean draining,
         boolean available,
-        StopLimit stopLimit,
+        boolean overdue,
         Optional<Deadline> restartAt) {
 
-    static final SessionState INITIAL = new SessionState(
-            Collections.emptySortedMap(), new Grant.None(), false, false, StopLimit.ENFORCED, Optional.empty());
-
-    enum StopLimit {
-        ENFORCED,
-        /**
-         * A failback is not urgent, so a session that is slow to stop keeps getting its deadline extended. This
-         * prevents two replicas of the application from being active at once.
-         */
-        WAIVED,
-        /** The stop timeout was waived, and has passed. */
-        EXCEEDED
-    }
+    static final SessionState INITIAL =
+            new SessionState(Collections.emptySortedMap(), new Grant.None(), false, false, false, Optional.empty());
 
     /**
      * An attached session.
@@ -62,7 +51,7 @@ record SessionState(
         if (!active.isStopping()) {
             return WorkState.RUNNING;
         }
-        return stopLimit == StopLimit.EXCEEDED ? WorkState.OVERDUE : WorkState.STOPPING;
+        return overdue ? WorkState.OVERDUE : WorkState.STOPPING;
     }
 
     /** Returns whether a session may be working, in which case the term and the lease must not be released. */

@@ -1,11 +1,11 @@
 package io.incumbent.election.session;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.session.Grant.Ending;
 import io.incumbent.election.session.SessionMachine.Held;
 import io.incumbent.election.session.SessionState.Session;
-import io.incumbent.election.session.SessionState.StopLimit;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 final class SessionTransition {
 
     private static final String EXPECTED_WHILE_ATTACHED =
-            "expected IDLE, WORKING TERM, STOPPING TERM, FAILING TERM or FAILED TERM";
+            "expected IDLE, WORKING TERM, STOPPING TERM, CLOSING TERM, FAILING TERM or FAILED TERM";
 
     private final SessionMachine machine;
     private final Optional<Held> held;
@@ -29,7 +29,6 @@ final class SessionTransition {
     private final List<SessionCommand> commands = new ArrayList<>();
     private Grant grant;
     private boolean draining;
-    private StopLimit stopLimit;
 
     /** Present only while the work must wait for the {@link SessionMachine#RESTART_INTERVAL}. */
     private Optional<Deadline> restartAt;
@@ -42,7 +41,6 @@ final class SessionTransition {
         this.sessions = new TreeMap<>(state.sessions());
         this.grant = state.grant();
         this.draining = state.draining();
-        this.stopLimit = state.stopLimit();
         this.restartAt = state.restartAt().filter(at -> !at.hasPassed(now));
     }
 
@@ -52,14 +50,14 @@ final class SessionTransition {
             case SessionEvent.Received(long id, var request) -> onRequest(id, request);
             case SessionEvent.ClosedByClient(long id) -> onClosedByClient(id);
             case SessionEvent.Dropped(long id) -> sessions.remove(id);
-            case SessionEvent.DrainRequested _ -> drain(StopLimit.ENFORCED);
-            // A failback does not change the limit of a stop that has already begun.
-            case SessionEvent.FailbackRequested _ -> drain(isRunning() ? StopLimit.WAIVED : stopLimit);
+            case SessionEvent.DrainRequested(var limit) -> {
+                draining = true;
+                stop(limit);
+            }
             case SessionEvent.Resumed _ -> draining = false;
         }
         sessions.replaceAll((_, session) -> session.withoutExpiredReadiness(now));
         updateGrant();
-        updateStopLimit();
         // Report the availability before ending the term. Otherwise the instance could bid again without a session.
         boolean available = isAvailable();
         if (available != wasAvailable) {
@@ -68,22 +66,22 @@ final class SessionTransition {
         endSpentTerm();
         wakeSessions();
         var state = new SessionState(
-                Collections.unmodifiableSortedMap(sessions), grant, draining, available, stopLimit, restartAt);
+                Collections.unmodifiableSortedMap(sessions), grant, draining, available, isOverdue(), restartAt);
         return new SessionMachine.Step(state, List.copyOf(commands));
     }
 
-    private void drain(StopLimit limit) {
-        draining = true;
-        stopLimit = limit;
+    /** Begins to stop the work, or tightens the limit of a stop that has already begun. */
+    private void stop(StopLimit limit) {
+        if (grant instanceof Grant.Active(var term, long session, var deadline, var begun)) {
+            var stop = begun.map(it -> it.atLeast(limit))
+                    .orElseGet(() -> new Stop(Deadline.after(machine.stopTimeout(), now), limit, /* told= */ false));
+            grant = new Grant.Active(term, session, deadline, Optional.of(stop));
+        }
     }
 
-    /** Ends a failback's waiver of the stop timeout when the run ends, or records that the timeout has passed. */
-    private void updateStopLimit() {
-        if (!(grant instanceof Grant.Active active)) {
-            stopLimit = StopLimit.ENFORCED;
-        } else if (stopLimit == StopLimit.WAIVED && Deadline.isDue(active.stopTimeoutAt(), now)) {
-            stopLimit = StopLimit.EXCEEDED;
-        }
+    private boolean isOverdue() {
+        return grant instanceof Grant.Active active
+                && active.stop().filter(it -> it.isOverdue(now)).isPresent();
     }
 
     /** Returns whether a session is working, and neither side has begun to stop it. */
@@ -100,11 +98,13 @@ final class SessionTransition {
                 respond(id, new Response.Attached(machine.period(), machine.group(), machine.stopTimeout()));
             case Request.Idle(boolean strict) when attached -> onIdle(id, strict);
             case Request.Working(var term, boolean stopping) when attached -> onWorking(id, term, stopping);
+            case Request.Closing(var term) when attached -> onClosing(id, term);
             case Request.Failing(var term) when attached -> onFailing(id, term);
             case Request.Failed(var term) when attached -> onFailed(id, term);
             case Request.Attach _,
                     Request.Idle _,
                     Request.Working _,
+                    Request.Closing _,
                     Request.Failing _,
                     Request.Failed _,
                     Request.Invalid _ ->
@@ -152,10 +152,8 @@ final class SessionTransition {
         }
         var leadership = held.orElseThrow();
         restartAt = Optional.of(Deadline.after(SessionMachine.RESTART_INTERVAL, now));
-        stopLimit = StopLimit.ENFORCED;
         commands.add(new SessionCommand.LogGranted(id, leadership.term()));
-        grant = new Grant.Active(
-                leadership.term(), id, leadership.validUntil(), Optional.empty(), /* toldToStop= */ false);
+        grant = new Grant.Active(leadership.term(), id, leadership.validUntil(), Optional.empty());
         respond(id, new Response.Run(leadership.term(), leadership.validUntil().remaining(now)));
     }
 
@@ -165,9 +163,18 @@ final class SessionTransition {
                 && active.term().equals(term);
     }
 
+    private void onClosing(long id, Term term) {
+        if (isGranted(id, term)) {
+            commands.add(new SessionCommand.ReportClosing());
+            stop(StopLimit.INTERRUPT); // This overrides a failback, which would not interrupt the work.
+        }
+        onWorking(id, term, /* stopping= */ true);
+    }
+
     private void onFailing(long id, Term term) {
         if (isGranted(id, term)) {
             commands.add(new SessionCommand.ReportFailure(new WorkFailure(term, WorkFailure.Cause.REPORTED)));
+            stop(StopLimit.ENFORCE); // The cleanup of failed work may never end.
         }
         onWorking(id, term, /* stopping= */ true);
     }
@@ -190,7 +197,7 @@ final class SessionTransition {
      */
     private void reportUnannouncedEnd(Grant.Active active, WorkFailure.Cause cause) {
         // A handover marks the grant as stopping, but a frozen session never learns of it and has still failed.
-        boolean missedStop = cause == WorkFailure.Cause.UNRESPONSIVE && draining && !active.toldToStop();
+        boolean missedStop = cause == WorkFailure.Cause.UNRESPONSIVE && draining && !active.wasToldToStop();
         if ((isRunning() || missedStop) && holds(active.term()) && hasTimeToWork()) {
             commands.add(new SessionCommand.ReportFailure(new WorkFailure(active.term(), cause)));
         }
@@ -215,32 +222,33 @@ final class SessionTransition {
 
     private void onWorking(long id, Term term, boolean stopping) {
         updateGrant(); // A request that arrives after the deadline must not revive the session.
+        if (stopping && isRunning() && isGranted(id, term)) {
+            stop(StopLimit.INTERRUPT);
+        }
         if (!(grant instanceof Grant.Active active) || !isGranted(id, term)) {
-            respond(id, new Response.Stop(term, Duration.ZERO));
+            respond(id, new Response.Stop(term, Duration.ZERO, /* interrupt= */ false));
             return;
         }
-        boolean beginsStop = stopping && !active.isStopping();
-        var stopTimeoutAt = beginsStop ? startStopTimeout() : active.stopTimeoutAt();
         var deadline = nextDeadline(active);
         // The validity period may now end before a deadline that the client already has. The response then reports the
         // earlier time, but the grant keeps the later one, because the client may never read the response.
         var validFor =
                 holds(term) ? deadline.earlier(held.orElseThrow().validUntil()).remaining(now) : Duration.ZERO;
-        boolean sendsStop = stopTimeoutAt.isPresent();
-        grant = new Grant.Active(term, id, deadline, stopTimeoutAt, sendsStop);
-        respond(id, sendsStop ? new Response.Stop(term, validFor) : new Response.Run(term, validFor));
+        grant = new Grant.Active(term, id, deadline, active.stop().map(Stop::asTold));
+        respond(
+                id,
+                active.stop()
+                        .<Response>map(
+                                stop -> new Response.Stop(term, validFor, stop.interrupts(machine.period(), now)))
+                        .orElse(new Response.Run(term, validFor)));
     }
 
-    /** Extends the deadline to the end of the validity period, unless the term is lost or the stop has timed out. */
+    /** Extends the deadline to the end of the validity period, unless the term is lost or the stop has expired. */
     private Deadline nextDeadline(Grant.Active active) {
-        boolean stopTimedOut = stopLimit == StopLimit.ENFORCED && Deadline.isDue(active.stopTimeoutAt(), now);
-        return holds(active.term()) && !stopTimedOut
+        boolean expired = active.stop().filter(stop -> stop.hasExpired(now)).isPresent();
+        return holds(active.term()) && !expired
                 ? active.deadline().later(held.orElseThrow().validUntil())
                 : active.deadline();
-    }
-
-    private Optional<Deadline> startStopTimeout() {
-        return Optional.of(Deadline.after(machine.stopTimeout(), now));
     }
 
     private void onClosedByClient(long id) {
@@ -264,14 +272,7 @@ final class SessionTransition {
                 reportUnannouncedEnd(active, WorkFailure.Cause.UNRESPONSIVE);
                 spend(active.term(), Ending.OVERRAN);
             }
-            case Grant.Active active
-            when !active.isStopping() && (draining || !isValid(active.term())) ->
-                grant = new Grant.Active(
-                        active.term(),
-                        active.session(),
-                        active.deadline(),
-                        startStopTimeout(),
-                        /* toldToStop= */ false);
+            case Grant.Active active when !active.isStopping() && !isValid(active.term()) -> stop(StopLimit.INTERRUPT);
             case Grant.Active _ -> {} // The work continues, or is already being stopped.
             case Grant.Paused(var term, long owner)
             when holds(term) -> {
@@ -328,7 +329,7 @@ final class SessionTransition {
      */
     private boolean hasNews(long id) {
         if (grant instanceof Grant.Active active && active.session() == id) {
-            boolean hasUnsentStop = active.isStopping() && !active.toldToStop();
+            boolean hasUnsentStop = active.isStopping() && !active.wasToldToStop();
             return hasUnsentStop || !nextDeadline(active).equals(active.deadline());
         }
         return isReady(id) && mayStart(id);

@@ -1,6 +1,7 @@
 package io.incumbent.election.session;
 
 import io.incumbent.election.EndReason;
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.WorkState;
@@ -122,28 +123,19 @@ public final class Sessions implements TermWork, TransitionListener {
         });
     }
 
-    /** Asks the session to stop, and waits until it has, or for at most the stop timeout plus one validity period. */
+    /** Asks the session to stop, and waits until it has, is overdue, or has reached its last deadline. */
     @Override
-    public void drain() throws InterruptedException {
-        var stopped = new CompletableFuture<Boolean>();
-        serial.execute(() -> {
-            awaitingStop.add(() -> stopped.complete(true));
-            process(new SessionEvent.DrainRequested());
-        });
-        var _ = threads.await(CompletableFuture.anyOf(stopped, abandoned), Deadline.MAX_DELAY);
-    }
-
-    @Override
-    public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
+    public Optional<CompletionStage<?>> drain(StopLimit limit) throws InterruptedException {
         var stopped = new CompletableFuture<Boolean>();
         var overdue = new CompletableFuture<Boolean>();
         serial.execute(() -> {
             awaitingStop.add(() -> stopped.complete(true));
             workOverdue = overdue;
-            process(new SessionEvent.FailbackRequested());
+            process(new SessionEvent.DrainRequested(limit));
         });
-        var _ = threads.await(CompletableFuture.anyOf(stopped, overdue, abandoned), Deadline.MAX_DELAY);
-        return stopped.isDone() ? Optional.empty() : Optional.of(stopped);
+        var over = CompletableFuture.anyOf(stopped, abandoned);
+        var _ = threads.await(CompletableFuture.anyOf(over, overdue), Deadline.MAX_DELAY);
+        return over.isDone() ? Optional.empty() : Optional.of(over);
     }
 
     /** Requires each session to confirm that its work has started. Until then, the work is reported as starting. */

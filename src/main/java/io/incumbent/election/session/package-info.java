@@ -10,6 +10,7 @@
  *   <li>A term is granted to at most one session. When that session ends, the term ends too.
  *   <li>Work has failed if its session says so, or ends or misses its deadline without having announced a stop.
  *   <li>A session is never given a deadline beyond the leadership validity period.
+ *   <li>A session that responds keeps its term until its work has stopped, unless the {@code StopLimit} is enforced.
  *   <li>Nothing is released in a store while a session may still be working: until it has confirmed its stop, has
  *       closed its connection, or has reached the latest deadline that it was given.
  * </ul>

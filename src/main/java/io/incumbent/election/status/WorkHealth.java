@@ -162,11 +162,13 @@ public final class WorkHealth {
     }
 
     private static Finding overdue(Leader leader) {
-        var reason = ("A failback is waiting for the application session on %s, which is still working after the stop"
+        var reason = ("The application session on %s was told to stop, but is still working after the stop"
                         + " timeout. It keeps term %d so that two replicas do not work at the same time.")
                 .formatted(leader.name(), leader.term());
         return Finding.degraded(Problem.DEGRADED, "work slow to stop", reason)
-                .withAction("Wait for the work to stop, or run 'incumbent step-down', which enforces the time limit.");
+                .withAction(("Wait for the work to stop. If it is stuck, kill the application on host %s, or run"
+                                + " 'incumbent step-down --force --term %d', which lets the next leader start while it still runs.")
+                        .formatted(leader.hostname(), leader.term()));
     }
 
     private Finding failing(Leader leader) {

@@ -83,7 +83,9 @@ public record Poll(
          *
          * @param successor the instance to hand over to, or empty for any standby
          * @param expired whether the command is so old that its sender no longer expects it to start
+         * @param forced whether a session that is slow to stop loses its term
          */
-        public record StepDown(long commandId, Term term, Optional<String> successor, boolean expired) {}
+        public record StepDown(
+                long commandId, Term term, Optional<String> successor, boolean expired, boolean forced) {}
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.session.SessionSocket;
@@ -29,15 +30,8 @@ public final class SessionService implements TermWork {
     }
 
     @Override
-    public void drain() throws InterruptedException {
-        if (sessions.isPresent()) {
-            sessions.get().drain();
-        }
-    }
-
-    @Override
-    public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
-        return sessions.isPresent() ? sessions.get().drainWithoutLimit() : Optional.empty();
+    public Optional<CompletionStage<?>> drain(StopLimit limit) throws InterruptedException {
+        return sessions.isPresent() ? sessions.get().drain(limit) : Optional.empty();
     }
 
     /** See {@link Sessions#confirmStarts}. */

@@ -25,6 +25,9 @@ public sealed interface WorkEvent {
     /** The work has a health check, which it has not passed yet. */
     record ChecksEnabled(HealthPolicy policy) implements WorkEvent {}
 
+    /** The application has announced that it is shutting down. */
+    record Closing() implements WorkEvent {}
+
     /** The failure that was just reported makes the leader hand over. */
     record HandoverRequested() implements WorkEvent {}
 

@@ -72,7 +72,8 @@ public final class WorkTracker implements WorkMonitor {
     @Override
     public boolean hasFailed() {
         var current = machine;
-        return !current.isHealthy() || current.run().verdict() != WorkRun.Verdict.NONE;
+        var verdict = current.run().verdict();
+        return verdict != WorkRun.Verdict.CLOSING && (!current.isHealthy() || verdict != WorkRun.Verdict.NONE);
     }
 
     @Override

@@ -60,6 +60,11 @@ final class WorkTransition {
                     onPassedCheck(WorkRun.Stage.NOT_READY);
                 }
             }
+            case WorkEvent.Closing _ -> {
+                if (run.verdict() == Verdict.NONE) {
+                    run = run.with(Verdict.CLOSING);
+                }
+            }
             case WorkEvent.HandoverRequested _ -> {
                 if (run.verdict() == Verdict.ENDING) {
                     failedTerm = Optional.of(new FailedTerm(run.term(), EndReason.FAILED, run.number()));
@@ -157,9 +162,12 @@ final class WorkTransition {
         }
     }
 
-    /** A run fails at most once, and never during a shutdown, when a process manager may signal the work directly. */
+    /**
+     * A run fails at most once. During a shutdown, a process manager may signal the work directly, so only overdue work
+     * can fail. Otherwise, the shutdown would wait forever for a session whose work is stuck.
+     */
     private boolean canFail() {
-        return run.verdict() == Verdict.NONE && !context.shuttingDown();
+        return run.verdict() == Verdict.NONE && (!context.shuttingDown() || run.reported() == WorkState.OVERDUE);
     }
 
     private void onUnhealthy(WorkFailure.Cause cause) {

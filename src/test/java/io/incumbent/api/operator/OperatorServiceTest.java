@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.api.operator.OperatorService.Command;
 import io.incumbent.api.operator.OperatorService.Outcome;
 import io.incumbent.election.OperatorAction;
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -188,7 +190,8 @@ class OperatorServiceTest {
         var outcome = service.handOver(
                 new Command(OperatorAction.TRANSFER, id, Optional.empty(), "somebody"),
                 Optional.empty(),
-                Duration.ZERO);
+                Duration.ZERO,
+                false);
 
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
     }
@@ -233,9 +236,10 @@ class OperatorServiceTest {
                 .initialize(
                         new TermWork() {
                             @Override
-                            public void drain() throws InterruptedException {
+                            public Optional<CompletionStage<?>> drain(StopLimit limit) throws InterruptedException {
                                 drainStarted.countDown();
                                 drainAllowed.await();
+                                return Optional.empty();
                             }
 
                             @Override
@@ -265,7 +269,8 @@ class OperatorServiceTest {
                     .handOver(
                             new Command(OperatorAction.STEP_DOWN, Optional.empty(), Optional.empty(), "somebody"),
                             term,
-                            cooldown);
+                            cooldown,
+                            false);
         } catch (SQLException | InterruptedException e) {
             throw new AssertionError(e);
         }

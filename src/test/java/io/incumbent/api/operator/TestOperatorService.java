@@ -22,7 +22,7 @@ public class TestOperatorService implements OperatorService {
     }
 
     @Override
-    public Outcome handOver(Command command, Optional<Long> term, Duration cooldown) {
+    public Outcome handOver(Command command, Optional<Long> term, Duration cooldown, boolean forced) {
         return handoverInProgress ? new Outcome.InProgress(LEADER, Optional.of(SlowStop.STOPPING)) : DONE;
     }
 

@@ -76,7 +76,7 @@ class GroupPollerTest {
     /** PostgreSQL shows a term as soon as it is claimed, so a command for it can arrive before it is verified. */
     @Test
     void commandThatArrivesDuringElectionIsExecutedOnceElected() {
-        var stepDown = new StepDown(1, SampleRoles.LEADER.record().term(), Optional.empty(), false);
+        var stepDown = new StepDown(1, SampleRoles.LEADER.record().term(), Optional.empty(), false, false);
         var commands = new ActiveCommands(Optional.empty(), false, Duration.ZERO, List.of(stepDown));
         var poller = newPoller();
         currentRole.publish(SampleRoles.BIDDING);
@@ -94,7 +94,7 @@ class GroupPollerTest {
 
     @Test
     void expiredCommandIsRejectedInsteadOfExecuted() {
-        var stepDown = new StepDown(1, SampleRoles.LEADER.record().term(), Optional.empty(), true);
+        var stepDown = new StepDown(1, SampleRoles.LEADER.record().term(), Optional.empty(), true, false);
         var poller = newPoller();
         currentRole.publish(SampleRoles.LEADER);
         poller.run(currentRole.get(), NOW);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.handover.HandoverCommand.DrainWork;
 import io.incumbent.election.handover.HandoverCommand.ListStandbys;
@@ -60,7 +61,10 @@ class HandoverMachineTest {
     private static final Role BIDDING = new Role.Bidding(BID, FAR, Optional.empty(), false, FAR, 0);
     private static final Role STOPPED = new Role.Stopped(BID);
     private static final StepDownRequest OPERATOR =
-            StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.empty(), false));
+            StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.empty(), false, false));
+    private static final StepDownRequest FORCED =
+            StepDownRequest.fromCommand(new ActiveCommands.StepDown(2, TERM, Optional.empty(), false, true));
+    private static final DrainWork DRAIN = new DrainWork(StopLimit.INTERRUPT);
     private static final StepDownRequest SHUTDOWN = StepDownRequest.shutdown(Duration.ZERO, Optional.empty());
     private static final StepDownRequest PATIENT_SHUTDOWN =
             StepDownRequest.shutdown(Duration.ZERO, Optional.of(seconds(60)));
@@ -73,7 +77,7 @@ class HandoverMachineTest {
     void operatorHandoverDrainsNominatesStepsDownAndResumes() {
         assertThat(request(1, OPERATOR)).containsExactly(new MarkSteppingDown(true), new ListStandbys(TERM, now));
         assertThat(listed("a")).containsExactly(new Publish(message(Kind.PREPARE, "a", 1)));
-        assertThat(reply(Kind.PREPARED)).containsExactly(new DrainWork());
+        assertThat(reply(Kind.PREPARED)).containsExactly(DRAIN);
         assertThat(drained()).containsExactly(new Publish(message(Kind.NOMINATED, "a", 2)));
         assertThat(accepted("a")).containsExactly(stepDown(EndReason.STEPPED_DOWN, Optional.of("a")));
         assertThat(become(STANDBY)).containsExactly(new ResumeWork(), new MarkSteppingDown(false), success(1));
@@ -118,7 +122,7 @@ class HandoverMachineTest {
     void rejectsStepDownIfNoQuerySucceedsBeforeDeadline() {
         request(1, OPERATOR);
         assertThat(elapse(seconds(7)))
-                .doesNotContain(new DrainWork())
+                .doesNotContain(DRAIN)
                 .endsWith(failure(1, "PostgreSQL did not respond to the query for standbys"));
     }
 
@@ -139,7 +143,7 @@ class HandoverMachineTest {
 
     @Test
     void transferIgnoresOtherStandbys() {
-        request(1, StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.of("b"), false)));
+        request(1, StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.of("b"), false, false)));
         assertThat(listed("a")).endsWith(failure(1, "b did not confirm that it is available as a standby"));
     }
 
@@ -153,7 +157,7 @@ class HandoverMachineTest {
         }
         assertThat(commands)
                 .containsOnlyOnce(new LogAwaitingStandby(seconds(60)))
-                .endsWith(new DrainWork());
+                .endsWith(DRAIN);
         assertThat(now - START).isEqualTo(seconds(60).toNanos());
     }
 
@@ -161,13 +165,13 @@ class HandoverMachineTest {
     void secondSignalEndsSearch() {
         request(1, PATIENT_SHUTDOWN);
         listed();
-        assertThat(send(new HandoverEvent.WaitsCanceled())).containsExactly(new DrainWork());
+        assertThat(send(new HandoverEvent.WaitsCanceled())).containsExactly(DRAIN);
     }
 
     @Test
     void secondSignalEndsDelayButNotDrain() {
         request(1, StepDownRequest.shutdown(seconds(30), Optional.empty()));
-        assertThat(send(new HandoverEvent.WaitsCanceled())).containsExactly(new DrainWork());
+        assertThat(send(new HandoverEvent.WaitsCanceled())).containsExactly(DRAIN);
         assertThat(elapse(seconds(600))).singleElement().isInstanceOf(LogLongWait.class);
         assertThat(drained()).containsExactly(new StepDown(new Event.StopRequested(), Optional.empty()));
     }
@@ -224,7 +228,7 @@ class HandoverMachineTest {
         var standbys = new Standbys(List.of("a"), List.of("a"), Map.of(), Map.of());
 
         assertThat(send(new HandoverEvent.StandbysListed(now, Optional.of(standbys))))
-                .containsExactly(new DrainWork());
+                .containsExactly(DRAIN);
         assertThat(drained())
                 .containsExactly(new Publish(Notification.parse("nominated a 7").orElseThrow()));
         assertThat(notified(Notification.parse("accepted a 7").orElseThrow()))
@@ -292,7 +296,7 @@ class HandoverMachineTest {
                 .isEmpty();
         assertThat(request(3, SHUTDOWN)).containsExactly(new MarkShuttingDown());
         accepted("a");
-        assertThat(become(STANDBY)).containsSubsequence(new ResumeWork(), success(1), success(2), new DrainWork());
+        assertThat(become(STANDBY)).containsSubsequence(new ResumeWork(), success(1), success(2), DRAIN);
         drained();
         become(STOPPED);
         assertThat(send(new HandoverEvent.HeartbeatWritten())).containsExactly(success(3));
@@ -308,14 +312,14 @@ class HandoverMachineTest {
     @Test
     void programExitEndsTermWhoseValidityHasLapsed() {
         become(leader(TERM, new Deadline(now)));
-        assertThat(request(1, StepDownRequest.exited(TERM))).endsWith(new DrainWork());
+        assertThat(request(1, StepDownRequest.exited(TERM))).endsWith(new DrainWork(StopLimit.ENFORCE));
         assertThat(drained()).containsExactly(stepDown(EndReason.EXITED, Optional.empty()));
     }
 
     @Test
     void endOfSessionReleasesTermWithoutSuccessor() {
         assertThat(request(1, StepDownRequest.sessionEnded(TERM, EndReason.DETACHED)))
-                .endsWith(new DrainWork());
+                .endsWith(new DrainWork(StopLimit.ENFORCE));
         assertThat(drained()).containsExactly(stepDown(EndReason.DETACHED, Optional.empty()));
     }
 
@@ -324,7 +328,7 @@ class HandoverMachineTest {
         request(1, StepDownRequest.shutdown(seconds(60), Optional.empty()));
 
         assertThat(request(2, StepDownRequest.sessionEnded(TERM, EndReason.DETACHED)))
-                .containsExactly(new DrainWork());
+                .containsExactly(DRAIN);
     }
 
     @Test
@@ -359,14 +363,14 @@ class HandoverMachineTest {
     void shutdownWaitsForNominationUntilItExpires() {
         acceptNomination();
         request(1, SHUTDOWN);
-        assertThat(elapse(Nominee.NOMINATION_TTL)).endsWith(new DrainWork());
+        assertThat(elapse(Nominee.NOMINATION_TTL)).endsWith(DRAIN);
     }
 
     @Test
     void shutdownWaitsForBidForOneCallTimeout() {
         become(BIDDING);
         assertThat(request(1, SHUTDOWN)).containsExactly(new MarkShuttingDown());
-        assertThat(elapse(TIMING.callTimeout())).endsWith(new DrainWork());
+        assertThat(elapse(TIMING.callTimeout())).endsWith(DRAIN);
         assertThat(drained()).containsExactly(new StopElection());
     }
 
@@ -403,8 +407,7 @@ class HandoverMachineTest {
         beginOverdueFailback();
 
         assertThat(elapse(Duration.ofHours(1))).isEmpty();
-        assertThat(send(new HandoverEvent.OverdueWorkStopped()))
-                .containsExactly(new HandoverCommand.DrainWithoutLimit());
+        assertThat(send(new HandoverEvent.OverdueWorkStopped())).containsExactly(new DrainWork(StopLimit.WAIT));
         assertThat(drained()).containsExactly(new Publish(message(Kind.NOMINATED, "a", 2)));
     }
 
@@ -418,7 +421,7 @@ class HandoverMachineTest {
                         failure(1, "another request to step down takes precedence"),
                         new ListStandbys(TERM, now));
         listed("b");
-        assertThat(reply(Kind.PREPARED)).containsExactly(new DrainWork());
+        assertThat(reply(Kind.PREPARED)).containsExactly(DRAIN);
         assertThat(send(new HandoverEvent.OverdueWorkStopped())).isEmpty();
     }
 
@@ -431,10 +434,25 @@ class HandoverMachineTest {
         assertThat(send(new HandoverEvent.OverdueWorkStopped())).isEmpty();
     }
 
+    /** The cooldown of a command applies only if the command has not been rejected. */
+    @Test
+    void forcedCommandGoesFirstWithoutRejectingThePendingOne() {
+        request(1, OPERATOR);
+        listed("a");
+        reply(Kind.PREPARED);
+        send(new HandoverEvent.DrainOverdue());
+
+        assertThat(request(2, FORCED)).endsWith(new ListStandbys(TERM, now));
+        listed("a");
+        assertThat(reply(Kind.PREPARED)).containsExactly(new DrainWork(StopLimit.ENFORCE));
+        assertThat(become(STANDBY)).isEmpty();
+        assertThat(drained()).containsSubsequence(success(2), success(1));
+    }
+
     private void beginOverdueFailback() {
         request(1, StepDownRequest.failback(TERM, "a"));
         listed("a");
-        assertThat(reply(Kind.PREPARED)).containsExactly(new HandoverCommand.DrainWithoutLimit());
+        assertThat(reply(Kind.PREPARED)).containsExactly(new DrainWork(StopLimit.WAIT));
         send(new HandoverEvent.DrainOverdue());
     }
 

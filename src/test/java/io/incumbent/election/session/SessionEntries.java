@@ -1,5 +1,6 @@
 package io.incumbent.election.session;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
@@ -47,7 +48,7 @@ public final class SessionEntries {
         send("second session", 2, "WORKING 7");
         send("second session", 2, "UNKNOWN");
 
-        apply("handover", new SessionEvent.DrainRequested());
+        apply("handover", new SessionEvent.DrainRequested(StopLimit.INTERRUPT));
         send("handover", 1, "WORKING 7");
         send("handover", 1, "STOPPING 7");
         send("handover", 1, "IDLE");

@@ -3,6 +3,7 @@ package io.incumbent.election.session;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
@@ -60,7 +61,7 @@ class SessionMachineTest {
 
     private void attach(long session) {
         assertThat(send(session, "ATTACH 1"))
-                .containsExactly(session + " ATTACHED 1 8000 orders failures stop-timeout=10000 strict");
+                .containsExactly(session + " ATTACHED 1 8000 orders failures stop-timeout=10000 strict closing");
         assertThat(send(session, "IDLE")).containsExactly(session + " WAIT");
     }
 
@@ -146,7 +147,7 @@ class SessionMachineTest {
         elapse(3);
         renew(7);
 
-        on(new SessionEvent.FailbackRequested());
+        on(new SessionEvent.DrainRequested(StopLimit.WAIT));
         elapse(5);
 
         assertThat(failures()).containsExactly(WorkFailure.Cause.UNRESPONSIVE);
@@ -163,10 +164,10 @@ class SessionMachineTest {
     }
 
     @Test
-    void drainExtendsTheDeadlineForTheStopTimeoutAndThenWaitsItOut() {
+    void enforcedDrainExtendsTheDeadlineForTheStopTimeoutAndThenWaitsItOut() {
         activateA();
 
-        assertThat(on(new SessionEvent.DrainRequested())).containsExactly("1 WAKE");
+        assertThat(on(new SessionEvent.DrainRequested(StopLimit.ENFORCE))).containsExactly("1 WAKE");
         for (int i = 0; i < 3; i++) {
             elapse(3);
             renew(7);
@@ -182,23 +183,20 @@ class SessionMachineTest {
     }
 
     @Test
-    void stopThatTheClientBeganIsLimitedToo() {
+    void stopThatTheClientBeganIsExtendedAndThenInterrupted() {
         activateA();
-        assertThat(send(A, "STOPPING 7")).containsExactly("1 STOP 7 8000");
-        elapse(7);
-        renew(7);
-        send(A, "STOPPING 7");
-        elapse(7);
-        renew(7);
-
-        assertThat(send(A, "STOPPING 7")).containsExactly("1 STOP 7 1000");
+        for (int seconds = 0; seconds < 40; seconds += 3) {
+            assertThat(send(A, "STOPPING 7")).containsExactly("1 STOP 7 8000" + (seconds < 18 ? "" : " interrupt"));
+            elapse(3);
+            renew(7);
+        }
     }
 
     @Test
     void confirmedSessionAloneResumesAfterAnAbandonedHandover() {
         activateA();
         attach(B);
-        on(new SessionEvent.DrainRequested());
+        on(new SessionEvent.DrainRequested(StopLimit.ENFORCE));
 
         assertThat(send(A, "IDLE")).containsExactly("1 WAIT");
         assertThat(state.isActive()).isFalse();
@@ -321,7 +319,7 @@ class SessionMachineTest {
         activateA();
         switch (before) {
             case "announcement" -> send(A, "STOPPING 7");
-            case "handover" -> on(new SessionEvent.DrainRequested());
+            case "handover" -> on(new SessionEvent.DrainRequested(StopLimit.ENFORCE));
             case "outage" -> elapse(6);
             default -> {}
         }
@@ -333,7 +331,7 @@ class SessionMachineTest {
     @Test
     void failbackExtendsTheDeadlineUntilAnotherHandoverEnforcesTheLimit() {
         activateA();
-        on(new SessionEvent.FailbackRequested());
+        on(new SessionEvent.DrainRequested(StopLimit.WAIT));
         for (int seconds = 3; seconds < 40; seconds += 3) {
             elapse(3);
             renew(7);
@@ -346,7 +344,7 @@ class SessionMachineTest {
         renew(7);
         assertThat(send(A, "STOPPING 7")).as("after a rejected command").containsExactly("1 STOP 7 8000");
 
-        on(new SessionEvent.DrainRequested());
+        on(new SessionEvent.DrainRequested(StopLimit.ENFORCE));
         elapse(3);
         renew(7);
         assertThat(send(A, "STOPPING 7")).containsExactly("1 STOP 7 5000");

@@ -114,7 +114,7 @@ class SessionSocketTest {
             client.write("ATT");
 
             assertThat(client.request("ACH 1\r\n"))
-                    .isEqualTo("ATTACHED 1 3600000 orders failures stop-timeout=10000 strict");
+                    .isEqualTo("ATTACHED 1 3600000 orders failures stop-timeout=10000 strict closing");
             assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-rw----"));
         }
     }

@@ -159,7 +159,7 @@ class CoreMutantTest {
                     "releases at the stop timeout",
                     "session/SessionTransition",
                     "when active.deadline().hasPassed(now)",
-                    "when active.stopTimeoutAt().orElse(active.deadline()).earlier(active.deadline()).hasPassed(now)",
+                    "when active.stop().map(Stop::timeoutAt).orElse(active.deadline()).earlier(active.deadline()).hasPassed(now)",
                     Invariant.P9_ONE_ACTIVE_SESSION),
             new CoreMutant(
                     "takes its own close as the end of the work",
@@ -210,18 +210,6 @@ class CoreMutantTest {
                     "initial, 0",
                     Invariant.P10_FAILBACK_BACKS_OFF),
             new CoreMutant(
-                    "enforces the stop timeout in a failback",
-                    "session/SessionTransition",
-                    "isRunning() ? StopLimit.WAIVED : stopLimit",
-                    "StopLimit.ENFORCED",
-                    Invariant.FAILBACK_CAUSES_NO_OVERLAP),
-            new CoreMutant(
-                    "lets nothing override a pending failback",
-                    "handover/HandoverTransition",
-                    "draft.requests.size() > 1 ||",
-                    "",
-                    Invariant.FAILBACK_CAN_BE_OVERRIDDEN),
-            new CoreMutant(
                     "restarts a failing session without a delay",
                     "session/SessionTransition",
                     "restartAt.isPresent() ||",
@@ -254,7 +242,7 @@ class CoreMutantTest {
                     Invariant.REQUESTED_STOP_IS_NO_FAILURE.name()));
 
     static final List<CoreMutant> MUTANTS = Stream.of(
-                    GENERAL, RideThroughMutants.ALL, PromotionMutants.ALL, PauseMutants.ALL)
+                    GENERAL, RideThroughMutants.ALL, PromotionMutants.ALL, PauseMutants.ALL, SlowStopMutants.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -67,7 +67,9 @@ enum Exemption {
     /** Without notifications, the chosen standby can miss a handover. P7 then promises only that there is a leader. */
     HANDOVER_MISSED(new Budget("swarm", 0.3), new Budget("commands|unhealthy", 1)),
     /** P9: only fencing covers work that overruns its deadline, because it was paused or is stuck. */
-    WORK_OVERRAN(new Budget("failback-(shutdown|unhealthy|command)", 100), new Budget("work-swarm", 20)),
+    WORK_OVERRAN(
+            new Budget("(failback|planned)-(unhealthy|forced|second-sigterm)|session-hung-cleanup", 100),
+            new Budget("work-swarm", 20)),
     /** P10 says where the work ends up. It can fail faster than the ranks spread, and reach a second broken host. */
     RANKS_NOT_YET_SPREAD(new Budget("work-swarm", 1)),
     /** P10 allows failback attempts. Their backoff is checked instead of the share of time on a healthy host. */

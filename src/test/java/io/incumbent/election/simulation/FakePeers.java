@@ -113,8 +113,8 @@ final class FakePeers {
         commands.removeIf(command -> command.stepDown().term().isGreaterThan(store.latestTerm()));
     }
 
-    void addCommand(long id, Term term, Optional<String> successor, Duration cooldown) {
-        commands.add(new Command(new StepDown(id, term, successor, false), cooldown));
+    void addCommand(long id, Term term, Optional<String> successor, Duration cooldown, boolean forced) {
+        commands.add(new Command(new StepDown(id, term, successor, false, forced), cooldown));
     }
 
     void reject(long commandId) {
@@ -140,7 +140,8 @@ final class FakePeers {
                 .map(Command::stepDown)
                 .filter(command -> isLeader && !rejected.contains(command.commandId()))
                 .filter(command -> command.term().equals(store.latestTerm()) || bug == PlantedBug.COMMAND_IGNORES_TERM)
-                .map(command -> new StepDown(command.commandId(), store.latestTerm(), command.successor(), false))
+                .map(command -> new StepDown(
+                        command.commandId(), store.latestTerm(), command.successor(), false, command.forced()))
                 .toList();
         var ownTerm = verifiedTerms()
                 .filter(row -> row.record().instance().equals(reader))

@@ -24,8 +24,9 @@ final class InvariantViolation extends Error {
         P11_RIDE_THROUGH_ENDS,
         REQUESTED_STOP_IS_NO_FAILURE,
         FAILURE_PREVENTS_NO_ELECTION,
-        FAILBACK_CAUSES_NO_OVERLAP,
-        FAILBACK_CAN_BE_OVERRIDDEN,
+        PLANNED_CHANGE_CAUSES_NO_OVERLAP,
+        WAIT_ENDS_ONLY_AS_SPECIFIED,
+        STUCK_WORK_IS_REPLACED,
         SESSION_AVAILABLE,
         HANDOVER_TIME_LIMIT,
         PREFERRED_INSTANCE_LEADS,
@@ -57,8 +58,9 @@ final class InvariantViolation extends Error {
                         P10_STATUS_SHOWS_FAILURES,
                         REQUESTED_STOP_IS_NO_FAILURE,
                         FAILURE_PREVENTS_NO_ELECTION,
-                        FAILBACK_CAUSES_NO_OVERLAP,
-                        FAILBACK_CAN_BE_OVERRIDDEN -> true;
+                        PLANNED_CHANGE_CAUSES_NO_OVERLAP,
+                        WAIT_ENDS_ONLY_AS_SPECIFIED,
+                        STUCK_WORK_IS_REPLACED -> true;
                 default -> false;
             };
         }

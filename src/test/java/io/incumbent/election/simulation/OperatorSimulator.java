@@ -88,17 +88,23 @@ final class OperatorSimulator {
         if (!simulation.healed() && Collections.frequency(termsWithCommands, term) >= MAX_COMMANDS_PER_TERM) {
             return;
         }
-        issueStepDown(term, successor, Duration.ZERO);
+        issueStepDown(term, successor, Duration.ZERO, /* forced= */ lastCommandId % 3 == 0);
     }
 
     /** Issues a step-down command, and returns its ID. */
     long issueStepDown(Term term, Optional<SimulatedInstance> successor, Duration cooldown) {
+        return issueStepDown(term, successor, cooldown, /* forced= */ false);
+    }
+
+    long issueStepDown(Term term, Optional<SimulatedInstance> successor, Duration cooldown, boolean forced) {
         simulation
                 .stores()
                 .peers()
-                .addCommand(++lastCommandId, term, successor.map(SimulatedInstance::toString), cooldown);
+                .addCommand(++lastCommandId, term, successor.map(SimulatedInstance::toString), cooldown, forced);
         termsWithCommands.add(term);
-        simulation.log("operator", () -> "requests step-down of term " + term + ", successor " + successor);
+        simulation.log(
+                "operator",
+                () -> "requests step-down of term " + term + ", successor " + successor + (forced ? ", forced" : ""));
         publishCommand();
         return lastCommandId;
     }

@@ -109,6 +109,9 @@ enum PlantedBug {
 
     /** After an error, a session client closes its connection before its work has stopped. */
     CLIENT_CLOSES_ON_AN_ERROR,
+
+    /** A session client announces its shutdown, and then sends no more requests while its work runs. */
+    CLOSING_CLIENT_STOPS_RENEWING,
     /** A new leader knows only the instances with a recent heartbeat, which after an outage may be none. */
     ONLY_RECENT_HEARTBEATS_KNOWN,
     /** The leader ignores the replicas of Redis, and never forgets a silent instance instead. */

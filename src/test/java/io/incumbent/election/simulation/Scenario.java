@@ -4,6 +4,7 @@ import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.simulation.SimulationParameters.Feature;
+import io.incumbent.election.simulation.SlowStopScripts.Change;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -43,6 +44,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static final Group TWO_PREFERRED = inBothModes(mode -> Setup.of(mode, 1, 1, 0));
     private static final Group FAILING_BACK =
             inBothModes(mode -> Setup.of(mode, 2, 1, 0).withFailback(Duration.ofSeconds(3)));
+    private static final Group PAIR = inBothModes(mode -> Setup.of(mode, 0, 0));
     private static final Group LAST_PREFERRED =
             inBothModes(mode -> Setup.of(mode, 0, 1).withFailback(FAILBACK_DELAY));
     private static final Group TWO_TO_FIVE = new Chosen(
@@ -223,11 +225,26 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             work("work-fails-everywhere", 10, Workload.FAILING, RANKED, WorkScripts::failEverywhere),
             work("work-last-host", 5, Workload.FAILING, RANKED, WorkScripts::crashAllButFailedHost),
             work("work-switchover", 5, Workload.FAILING, RANKED, WorkScripts::switchOverTwice),
-            work("failback-long-step", 2, ANY_SESSION, LAST_PREFERRED, WorkScripts::failBackDuringLongStep),
-            work("failback-abandoned", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::loseSuccessorDuringFailback),
-            work("failback-shutdown", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::shutDownDuringFailback),
-            work("failback-unhealthy", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::failHealthCheckDuringFailback),
-            work("failback-command", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::stepDownDuringFailback));
+            slowStop("failback-long-step", 2, LAST_PREFERRED, it -> it.waitForLongStep(Change.FAILBACK)),
+            slowStop("failback-abandoned", 4, LAST_PREFERRED, it -> it.loseSuccessor(Change.FAILBACK)),
+            slowStop("failback-paused", 2, LAST_PREFERRED, it -> it.pause(Change.FAILBACK)),
+            slowStop("failback-queued", 2, LAST_PREFERRED, it -> it.pause(Change.SWITCHOVER)),
+            slowStop("failback-interrupt", 8, LAST_PREFERRED, it -> it.waitForInterrupt(Change.FAILBACK)),
+            slowStop("failback-unhealthy", 4, LAST_PREFERRED, it -> it.failHealthCheck(Change.FAILBACK)),
+            slowStop("failback-forced", 4, LAST_PREFERRED, it -> it.force(Change.FAILBACK)),
+            slowStop("planned-long-step", 12, PAIR, it -> it.waitForLongStep(it.drawChange())),
+            slowStop("planned-swarm", 20, PAIR, SlowStopScripts::combineChanges),
+            slowStop("planned-abandoned", 6, PAIR, it -> it.loseSuccessor(Change.SWITCHOVER)),
+            slowStop("planned-paused", 12, PAIR, it -> it.pause(it.drawChange())),
+            slowStop("planned-interrupt", 12, PAIR, it -> it.waitForInterrupt(it.drawChange())),
+            slowStop("planned-unhealthy", 16, PAIR, it -> it.failHealthCheck(it.drawChange())),
+            slowStop("planned-forced", 16, PAIR, it -> it.force(it.drawChange())),
+            slowStop("planned-second-sigterm", 12, PAIR, it -> it.repeatSigterm(it.drawChange())),
+            slowStop("session-hung-cleanup", 2, PAIR, SlowStopScripts::hangInCleanup));
+
+    private static Scenario slowStop(String name, int seeds, Group group, Consumer<SlowStopScripts> script) {
+        return new Scenario(name, seeds, ANY_SESSION, group, it -> script.accept(new SlowStopScripts(it)));
+    }
 
     private static Group inBothModes(Function<Mode, Setup> setup) {
         return new Chosen(List.of(setup.apply(Mode.REDIS), setup.apply(Mode.POSTGRESQL)));

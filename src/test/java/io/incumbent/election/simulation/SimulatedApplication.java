@@ -32,6 +32,9 @@ final class SimulatedApplication {
     private boolean paused;
     private boolean frozen;
     private boolean hung;
+    private boolean interruptible;
+    private boolean closing;
+    private boolean failing;
     private String idleRequest = IDLE;
     private boolean dead;
 
@@ -41,6 +44,7 @@ final class SimulatedApplication {
         private final Execution execution;
         private long deadline;
         private boolean stopping;
+        private boolean announcedClosing;
 
         Work(Execution execution) {
             this.term = execution.term();
@@ -69,6 +73,27 @@ final class SimulatedApplication {
     /** Makes the work ignore requests to stop, while the client keeps responding. */
     void hang() {
         hung = true;
+    }
+
+    /** Makes the work stop only when it is interrupted. */
+    void awaitInterrupt() {
+        hung = true;
+        interruptible = true;
+    }
+
+    /** Begins a graceful shutdown. The process exits when its work has stopped. */
+    void shutDown() {
+        closing = true;
+        stop();
+        sendNext();
+    }
+
+    /** Makes the work fail, and hang in its cleanup. */
+    void failAndHang() {
+        failing = true;
+        hang();
+        stop();
+        sendNext();
     }
 
     SimulatedInstance instance() {
@@ -169,11 +194,26 @@ final class SimulatedApplication {
 
     private void sendNext() {
         woken = true;
-        if (!awaitingResponse && !failed) {
+        boolean silent = closing
+                && work != null
+                && work.announcedClosing
+                && simulation.parameters().bug() == PlantedBug.CLOSING_CLIENT_STOPS_RENEWING;
+        if (!awaitingResponse && !failed && !silent) {
             stopIfDue();
-            send(work == null ? idleRequest : (work.stopping ? "STOPPING " : "WORKING ") + work.term);
+            send(work == null ? idleRequest : describe(work) + " " + work.term);
             idleRequest = IDLE;
         }
+    }
+
+    private String describe(Work current) {
+        current.announcedClosing = closing;
+        if (failing) {
+            return "FAILING";
+        }
+        if (closing) {
+            return "CLOSING";
+        }
+        return current.stopping ? "STOPPING" : "WORKING";
     }
 
     void onLine(SimulatedSocket from, String line) {
@@ -207,6 +247,10 @@ final class SimulatedApplication {
             after(deadline - period / 4 - now(), this::stopIfDue);
             if (fields[0].equals("STOP")) {
                 stop();
+            }
+            if (interruptible && fields[fields.length - 1].equals("interrupt")) {
+                interruptible = false;
+                after(0, this::finishStep);
             }
         }
     }
@@ -262,7 +306,9 @@ final class SimulatedApplication {
     void finishStep() {
         simulation.log(toString(), "has stopped");
         endWork();
-        if (simulation.workload() == Workload.CRASHING_SESSION) {
+        hung = false;
+        failing = false;
+        if (closing || simulation.workload() == Workload.CRASHING_SESSION) {
             exit();
         } else if (failed) {
             close();

@@ -1,6 +1,7 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.EndReason;
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.session.Sessions;
@@ -47,19 +48,10 @@ final class SimulatedTermWork implements TermWork {
     }
 
     @Override
-    public void drain() throws InterruptedException {
-        drainDeliveriesAndProgram();
-        if (instance.sessions().isPresent()) {
-            instance.sessions().orElseThrow().drain();
-        }
-        onDrained();
-    }
-
-    @Override
-    public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
+    public Optional<CompletionStage<?>> drain(StopLimit limit) throws InterruptedException {
         drainDeliveriesAndProgram();
         Optional<CompletionStage<?>> overdue = instance.sessions().isPresent()
-                ? instance.sessions().orElseThrow().drainWithoutLimit()
+                ? instance.sessions().orElseThrow().drain(limit)
                 : Optional.empty();
         overdue.ifPresentOrElse(_ -> status = Status.RUNNING, this::onDrained);
         return overdue;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Checks that failing work fails over (P10), and that a failback causes no overlap. It looks only at where the work
+ * Checks that failing work fails over (P10), and that a planned change causes no overlap. It looks only at where the work
  * really ran, and shares neither code nor constants with the ranking that it checks.
  */
 final class WorkChecker {
@@ -36,7 +36,7 @@ final class WorkChecker {
         for (var earlier : hosts.executions()) {
             boolean mayBeDelayed = !earlier.startedAfterFaults();
             if (earlier.isRunning() && !simulation.excuses(Exemption.WORK_OVERRAN, overlapAllowed || mayBeDelayed)) {
-                throw new InvariantViolation(Invariant.FAILBACK_CAUSES_NO_OVERLAP, next + " overlaps " + earlier);
+                throw new InvariantViolation(Invariant.PLANNED_CHANGE_CAUSES_NO_OVERLAP, next + " overlaps " + earlier);
             }
             if (earlier.hasFailed()
                     && earlier.instance() == next.instance()

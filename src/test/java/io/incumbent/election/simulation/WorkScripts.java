@@ -7,9 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
-/** The scripts in which the work fails on some hosts or is slow to stop. The first host is the initial leader. */
+/** The scripts in which the work fails on some hosts. The first host is the initial leader. */
 final class WorkScripts {
 
     private static final Duration QUICKLY = Duration.ofSeconds(2);
@@ -51,71 +50,6 @@ final class WorkScripts {
         checker.awaitHealthyHost(Duration.ofSeconds(simulation.workload().isProgram() ? 190 : 30));
         checker.requireStays(Duration.ofSeconds(65), 100);
         checker.requireStatus(GroupStatus.State.HEALTHY, Invariant.STATUS_RECOVERS);
-    }
-
-    /** A failback becomes due during a step that outlasts the stop timeout and the validity period together. */
-    void failBackDuringLongStep() {
-        var application = awaitOverdueFailback();
-        application.finishStep();
-        requireWorkOn(hosts.names().getLast(), Duration.ofSeconds(1), Invariant.PREFERRED_INSTANCE_LEADS);
-    }
-
-    /** The successor of a pending failback is gone, so a command is rejected and the work resumes in its term. */
-    void loseSuccessorDuringFailback() {
-        var application = awaitOverdueFailback();
-        long term = hosts.current().orElseThrow().term();
-        simulation.instances().getLast().crash();
-        if (simulation.random().nextBoolean()) {
-            stepDown();
-        }
-        simulation.runFor(Duration.ofSeconds(30));
-        application.finishStep();
-        await(
-                () -> hosts.current().filter(it -> it.term() == term).isPresent(),
-                Setup.TIMING.ttl(),
-                Invariant.WORK_RESUMED,
-                "work in term " + term);
-    }
-
-    void shutDownDuringFailback() {
-        overrideFailback(leader -> leader.handOver(Duration.ofSeconds(15)));
-    }
-
-    void failHealthCheckDuringFailback() {
-        overrideFailback(leader -> {
-            leader.setApplicationHealthy(false);
-            simulation.runFor(Setup.TIMING.renewInterval().multipliedBy(4));
-        });
-    }
-
-    void stepDownDuringFailback() {
-        overrideFailback(_ -> stepDown());
-    }
-
-    private void overrideFailback(Consumer<SimulatedInstance> request) {
-        var leader = (simulation.random().nextBoolean() ? awaitOverdueFailback() : awaitFailback()).instance();
-        checker.allowOverlap();
-        request.accept(leader);
-        var limit = simulation.sessions().orElseThrow().stopTimeout().plus(Setup.TIMING.ttl());
-        requireWorkOn(hosts.names().getLast(), limit, Invariant.FAILBACK_CAN_BE_OVERRIDDEN);
-    }
-
-    private SimulatedApplication awaitFailback() {
-        var application = simulation.sessions().orElseThrow().active().getFirst();
-        application.hang();
-        await(
-                hosts.current().orElseThrow()::isStopping,
-                Duration.ofMinutes(1),
-                Invariant.SCRIPT_COMPLETES,
-                "a failback");
-        return application;
-    }
-
-    private SimulatedApplication awaitOverdueFailback() {
-        var application = awaitFailback();
-        simulation.runFor(Duration.ofSeconds(40));
-        checker.requireStatus(GroupStatus.State.DEGRADED, Invariant.P10_STATUS_SHOWS_FAILURES);
-        return application;
     }
 
     /** A switchover is no failure, so the preferred host wins the next one. */
@@ -204,7 +138,7 @@ final class WorkScripts {
                 .issueStepDown(simulation.stores().leadershipStore().latestTerm(), Optional.empty(), Duration.ZERO);
     }
 
-    private void requireWorkOn(String host, Duration limit, Invariant invariant) {
+    void requireWorkOn(String host, Duration limit, Invariant invariant) {
         await(
                 () -> hosts.current().filter(it -> it.host().equals(host)).isPresent(),
                 limit,
@@ -212,7 +146,7 @@ final class WorkScripts {
                 "work on " + host);
     }
 
-    private void await(BooleanSupplier condition, Duration limit, Invariant invariant, String state) {
+    void await(BooleanSupplier condition, Duration limit, Invariant invariant, String state) {
         simulation.runUntil(simulation.scheduler().now() + limit.toNanos(), condition);
         if (!condition.getAsBoolean()) {
             throw new InvariantViolation(invariant, "timed out after " + limit + " waiting for " + state);

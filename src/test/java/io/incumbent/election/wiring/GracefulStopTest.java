@@ -3,6 +3,7 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.platform.config.TestConfig;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -187,9 +189,10 @@ class GracefulStopTest {
         }
 
         @Override
-        public void drain() throws InterruptedException {
+        public Optional<CompletionStage<?>> drain(StopLimit limit) throws InterruptedException {
             drainStarted.countDown();
             allowFinish.await();
+            return Optional.empty();
         }
 
         @Override

@@ -7,7 +7,7 @@ import jakarta.inject.Singleton;
 import java.time.Duration;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** A scheduled job that runs on only one replica. A handover waits for the current run, up to the stop timeout. */
+/** A scheduled job that runs on only one replica. A handover waits for the current run. */
 @Singleton
 class Job {
 

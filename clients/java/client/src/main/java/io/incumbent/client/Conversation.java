@@ -14,6 +14,7 @@ final class Conversation {
         IDLE,
         WORKING,
         STOPPING,
+        CLOSING,
         FAILING,
         FAILED
     }
@@ -43,6 +44,7 @@ final class Conversation {
 
     private boolean acceptsFailures;
     private boolean acceptsStrict;
+    private boolean acceptsClosing;
     private long latestTerm;
 
     /** Whether the instance would take a closed connection for a crash. */
@@ -69,7 +71,8 @@ final class Conversation {
             var untilDue =
                     (awaitingResponse ? period : period.dividedBy(REQUESTS_PER_PERIOD)).minus(requestedAt.elapsed());
             if (!awaitingResponse && (woken || hasChanged(next) || untilDue.isNegative())) {
-                boolean beginsToStop = latestRequest == Request.WORKING && next == Request.STOPPING;
+                boolean beginsToStop =
+                        latestRequest == Request.WORKING && (next == Request.STOPPING || next == Request.CLOSING);
                 send(next);
                 if (beginsToStop) {
                     Log.log(
@@ -113,7 +116,10 @@ final class Conversation {
             if (work.get().term().isActive()) {
                 return Request.WORKING;
             }
-            return acceptsFailures && hasUnreportedFailure() ? Request.FAILING : Request.STOPPING;
+            if (acceptsFailures && hasUnreportedFailure()) {
+                return Request.FAILING;
+            }
+            return acceptsClosing && owner.isClosing() ? Request.CLOSING : Request.STOPPING;
         }
         return hasUnreportedFailure() ? Request.FAILED : Request.IDLE;
     }
@@ -150,7 +156,7 @@ final class Conversation {
                 switch (request) {
                     case ATTACH -> "ATTACH " + VERSION;
                     case IDLE -> acceptsStrict ? "IDLE strict" : "IDLE";
-                    case WORKING, STOPPING, FAILING, FAILED ->
+                    case WORKING, STOPPING, CLOSING, FAILING, FAILED ->
                         String.join(" ", request.name(), Long.toString(latestTerm));
                 });
     }
@@ -172,7 +178,7 @@ final class Conversation {
                 }
             }
             case IDLE -> onIdleResponse(message);
-            case WORKING, STOPPING, FAILING ->
+            case WORKING, STOPPING, CLOSING, FAILING ->
                 onWorkResponse(message, work.orElseThrow().term());
         }
     }
@@ -185,6 +191,7 @@ final class Conversation {
         group = message.text(3);
         acceptsFailures = message.hasField(4, "failures");
         acceptsStrict = message.hasField(4, "strict");
+        acceptsClosing = message.hasField(4, "closing");
         stopTimeout = message.value(4, "stop-timeout")
                 .map(Long::parseLong)
                 .map(Duration::ofMillis)
@@ -214,6 +221,9 @@ final class Conversation {
         }
         if (message.is("STOP")) {
             term.signalStop(StopCause.REQUESTED);
+            if (message.hasField(3, "interrupt")) {
+                term.requestInterrupt();
+            }
         }
         term.replaceDeadline(requestedAt, message.duration(2));
     }

@@ -1,8 +1,10 @@
 package io.incumbent.client;
 
+import java.util.Arrays;
+
 /**
  * Distinguishes a crash from a requested shutdown. Both run the shutdown hook that closes the session, and a hook
- * cannot read the exit code. The result affects only which replica is preferred, and never safety.
+ * cannot read the exit code. The results never affect safety.
  */
 final class JvmShutdown {
 
@@ -21,12 +23,26 @@ final class JvmShutdown {
         }
         var threads = new Thread[2 * group.activeCount() + 1];
         for (int i = group.enumerate(threads) - 1; i >= 0; i--) {
-            var name = threads[i].getName();
-            if (name.startsWith("SIG") && name.endsWith(" handler")) {
+            if (isSignalHandler(threads[i])) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isSignalHandler(Thread thread) {
+        var name = thread.getName();
+        return name.startsWith("SIG") && name.endsWith(" handler");
+    }
+
+    /** Returns whether application code may be blocked in {@link System#exit} until the shutdown hooks have ended. */
+    static boolean isAwaitedByExitCall() {
+        return isSelfInitiated()
+                || Thread.getAllStackTraces().entrySet().stream()
+                        .filter(entry -> !isSignalHandler(entry.getKey()))
+                        .flatMap(entry -> Arrays.stream(entry.getValue()))
+                        .anyMatch(frame -> frame.getClassName().equals("java.lang.Runtime")
+                                && frame.getMethodName().equals("exit"));
     }
 
     static boolean isInProgress() {

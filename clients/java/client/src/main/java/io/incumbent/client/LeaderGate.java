@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * Runs tasks on their callers' threads, but only while this process is active. A handover waits for the running tasks,
- * and interrupts those that are about to overrun the deadline. This is the implementation of {@code @LeaderOnly}.
+ * and interrupts those that take too long to stop. This is the implementation of {@code @LeaderOnly}.
  */
 public final class LeaderGate implements AutoCloseable {
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
-/** Admits tasks under one term, waits for them, and interrupts those that are about to overrun the deadline. */
+/** Admits tasks under one term, waits for them, and interrupts those that take too long to stop. */
 final class RunningTasks {
 
     /** Tasks are interrupted when this fraction of the period is left, so that they can end before the deadline. */
@@ -70,8 +70,12 @@ final class RunningTasks {
         var margin = term.grant().period().dividedBy(INTERRUPT_MARGIN_DIVISOR);
         while (term.isActive() || !snapshot().isEmpty()) {
             var untilInterrupt = term.remaining().minus(margin);
+            if (term.isInterruptRequested()) {
+                interruptAll("it has not stopped within the stop timeout plus one validity period");
+                return;
+            }
             if (untilInterrupt.isNegative() && !term.isActive()) {
-                interruptAll();
+                interruptAll(term + " is reaching its deadline");
                 return;
             }
             snapshot().forEach(this::warnIfSlow);
@@ -87,14 +91,14 @@ final class RunningTasks {
     }
 
     /** Logs under the lock, so that a shutdown cannot end the JVM before the warning is written. */
-    private void interruptAll() {
+    private void interruptAll(String reason) {
         synchronized (lock) {
             interrupted.addAll(running.keySet());
             running.keySet().forEach(Thread::interrupt);
             running.forEach((thread, run) -> Log.log(
                     Level.WARNING,
-                    "Interrupted " + run.method().name() + " on the thread " + thread.getName() + ", because " + term
-                            + " is reaching its deadline. The work was told to stop because " + term.stopReason()
+                    "Interrupted " + run.method().name() + " on the thread " + thread.getName() + ", because " + reason
+                            + ". The work was told to stop because " + term.stopReason()
                             + ". If this happens during handovers, shorten the work, make it check Term.isActive(), or"
                             + " raise incumbent.application.stop-timeout."));
         }
@@ -106,8 +110,8 @@ final class RunningTasks {
             Log.log(
                     Level.WARNING,
                     run.method().name() + " has run for longer than the stop timeout of " + timeout.toMillis()
-                            + " ms. A rollout can interrupt such a run, and if the method ignores the interrupt, as"
-                            + " JDBC does, another replica can run it at the same time. Raise"
+                            + " ms. A handover waits for such a run, and interrupts it one validity period after the"
+                            + " stop timeout. To let it finish, raise"
                             + " incumbent.application.stop-timeout on the instances, or make the method return when"
                             + " Term.current().isActive() is false.");
         }

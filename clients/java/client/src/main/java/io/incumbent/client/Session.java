@@ -46,7 +46,8 @@ public final class Session implements AutoCloseable {
      * Stops the work, waits for the stop callback to return, and then detaches. An interrupt does not end the wait.
      *
      * <p>This method returns early if it is called from a callback, or when the work overruns its deadline. The session
-     * then detaches in the background, still only after the stop callback has returned.
+     * then detaches in the background, still only after the stop callback has returned. The instance normally extends
+     * the deadline for as long as the work takes to stop.
      *
      * <p>In a shutdown hook, active work counts as failed unless an OS signal began the shutdown. To exit on purpose,
      * close the session before you call {@link System#exit}.

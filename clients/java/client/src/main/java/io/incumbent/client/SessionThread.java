@@ -48,8 +48,8 @@ abstract sealed class SessionThread permits Connector, AlwaysActive {
     }
 
     /**
-     * Stops the work, and waits until the thread has ended or the work is overdue. Without that limit, a callback that
-     * calls {@link System#exit} would deadlock with a shutdown hook that closes the session.
+     * Stops the work, and waits until the thread has ended or the work has missed its deadline. The thread keeps renewing
+     * the deadline in any case.
      */
     final void close() {
         synchronized (startLock) {
@@ -62,7 +62,8 @@ abstract sealed class SessionThread permits Connector, AlwaysActive {
             return;
         }
         boolean interrupted = false;
-        while (thread.isAlive() && (last.isEmpty() || !last.get().isOverdue())) {
+        var since = Moment.now();
+        while (thread.isAlive() && (last.isEmpty() || isWorthWaiting(last.get(), since))) {
             try {
                 thread.join(POLL_INTERVAL.toMillis());
             } catch (InterruptedException e) {
@@ -73,6 +74,16 @@ abstract sealed class SessionThread permits Connector, AlwaysActive {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * Work that calls {@link System#exit} waits for the shutdown hook that is closing this session, and the instance
+     * would extend that deadlock forever. Once the wait is given up, the JVM exits, which also ends the work.
+     */
+    private static boolean isWorthWaiting(Work work, Moment since) {
+        var grant = work.term().grant();
+        boolean slow = since.elapsed().compareTo(grant.stopTimeout().plus(grant.period())) > 0;
+        return !work.isOverdue() && !(slow && JvmShutdown.isAwaitedByExitCall());
     }
 
     final boolean isClosing() {

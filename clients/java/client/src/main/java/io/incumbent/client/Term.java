@@ -25,6 +25,7 @@ public final class Term {
     private Duration validFor;
     private Optional<StopCause> stopCause = Optional.empty();
     private Optional<Thread> failedBy = Optional.empty();
+    private volatile boolean interruptRequested;
     private volatile Optional<Transactions> transactions = Optional.empty();
 
     Term(Grant grant, Moment requestedAt, Duration validFor, Supplier<Moment> clock) {
@@ -144,6 +145,15 @@ public final class Term {
             validFor = newValidFor;
             lock.notifyAll();
         }
+    }
+
+    void requestInterrupt() {
+        interruptRequested = true;
+    }
+
+    /** Returns whether the instance has asked for an interrupt, because the work is taking too long to stop. */
+    boolean isInterruptRequested() {
+        return interruptRequested;
     }
 
     /** Signals the stop, and returns whether the term was still active, in which case the work has failed. */

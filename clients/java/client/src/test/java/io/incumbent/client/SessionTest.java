@@ -17,6 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class SessionTest {
@@ -130,8 +132,9 @@ class SessionTest {
         assertThatThrownBy(() -> Session.builder().attach()).hasMessageContaining("Call onStop before attach");
     }
 
-    @Test
-    void gateInterruptsOverrunningTaskAndClearsInterrupt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"STOP 7 0", "STOP 7 3600000 interrupt"})
+    void gateInterruptsSlowTaskAndClearsInterrupt(String response) throws Exception {
         try (var instance = new ScriptedInstance(socket());
                 var gate = new LeaderGate()) {
             gate.attach(Optional.of(socket()));
@@ -143,7 +146,7 @@ class SessionTest {
                     result = gate.run(() -> {
                         peer.stop(7);
                         assertThat(gate.run(() -> Term.current().number())).contains(7L);
-                        peer.send("STOP 7 0");
+                        peer.send(response);
                         while (!Thread.currentThread().isInterrupted()) {
                             LockSupport.park();
                         }

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * Runs a method only on the active replica. On other replicas, a call is skipped and returns null, or an empty
  * {@link java.util.Optional}. The method gets its term from {@link io.incumbent.client.Term#current()}.
  *
- * <p>A handover waits for the method to return, and interrupts it shortly before the session's deadline. The method
+ * <p>A handover waits for the method to return, and interrupts it if it takes too long to stop. The method
  * must therefore finish its work before it returns. It cannot have an asynchronous or primitive return type.
  *
  * <p>As with {@code @Transactional}, a call from within the same bean bypasses the proxy and is not checked.
