@@ -90,7 +90,7 @@ WITH expected (tab, columns, privileges) AS (VALUES
            'run_leftovers_killed', 'run_outcome', 'run_started_at', 'run_timeout', 'term', 'work_overran'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('leadership_jobs',
-     ARRAY['blocking_term', 'expect_cron', 'expect_every', 'expected_since', 'group_name', 'missed_cause',
+     ARRAY['blocking_term', 'expect_cron', 'expect_every', 'expected_since', 'group_name', 'hosts', 'missed_cause',
            'missed_since', 'skipped_at', 'skipped_runs', 'succeeded_at'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('leadership_lease',

@@ -19,9 +19,17 @@ SELECT :group_name, wanted, cron, CASE WHEN wanted IS NOT NULL OR cron IS NOT NU
 -- The row lock keeps a pooler from sending this statement to a standby, which has another clock.
 SELECT clock_timestamp() AS at FROM (SELECT) route FOR KEY SHARE OF route;
 
+-- name: select_job
+-- Returns one row, even if the job has none.
+SELECT (1000 * extract(epoch FROM j.expect_every))::bigint AS expect_every_ms, j.expect_cron,
+       (j.hosts ->> :hostname::text)::bigint AS last_run
+  FROM (SELECT) route LEFT JOIN leadership_jobs j ON j.group_name = :group_name
+   FOR KEY SHARE OF route;
+
 -- name: recent
 -- Returns the runs of all terms that were open at :since or later. The 100 terms before them are read as well, to find
--- the previous run among the terms of invocations that skipped the job.
+-- the previous run among the terms of invocations that skipped the job. However many such terms follow it, the last run
+-- that was not forced is included if it began after :last_run_since.
 --
 -- An earlier release records no run. Its term ends as 'exited' if it ran the job, and the start of that term stands
 -- for the time of the invocation. Later releases register a priority, and such a term of theirs belongs to a daemon.
@@ -30,17 +38,22 @@ SELECT clock_timestamp() AS at FROM (SELECT) route FOR KEY SHARE OF route;
 SELECT h.term, h.instance, h.hostname, h.run_command_digest,
        coalesce(lower(h.run_invoked), h.gained_at) AS invoked_earliest,
        coalesce(upper(h.run_invoked), h.gained_at) AS invoked_latest,
-       coalesce(h.run_started_at, h.gained_at) AS started_at,
+       coalesce(h.run_started_at, h.gained_at) AS started_at, lower(h.run_invoked) = 'epoch' AS forced,
        CASE WHEN h.run_outcome = 'interrupted' THEN 'INTERRUPTED'
+            WHEN h.run_outcome IS NOT NULL AND h.run_exit_code <> 0 THEN 'FAILED'
             WHEN h.run_outcome IS NOT NULL OR h.run_started_at IS NULL THEN 'FINISHED'
             WHEN h.lost_at IS NULL AND (l.expires_at > clock_timestamp() OR h.term = :riding_term) THEN 'RUNNING'
             ELSE 'UNKNOWN' END AS status
   FROM (SELECT) route, leadership_history h
   LEFT JOIN leadership l ON l.group_name = h.group_name AND l.term = h.term
  WHERE h.group_name = :group_name
-   AND h.term >= coalesce((SELECT term FROM leadership_history
-                            WHERE group_name = :group_name AND gained_at < :since
-                            ORDER BY gained_at DESC, term DESC OFFSET 100 LIMIT 1), 0)
+   AND h.term >= least(coalesce((SELECT term FROM leadership_history
+                                  WHERE group_name = :group_name AND gained_at < :since
+                                  ORDER BY gained_at DESC, term DESC OFFSET 100 LIMIT 1), 0),
+                       (SELECT term FROM leadership_history
+                         WHERE group_name = :group_name AND gained_at < :since AND gained_at >= :last_run_since
+                           AND lower(run_invoked) > 'epoch'
+                         ORDER BY gained_at DESC, term DESC LIMIT 1))
    AND (h.run_started_at IS NOT NULL OR h.lost_reason = 'exited' AND NOT EXISTS (
            SELECT FROM instance_metadata i WHERE i.instance = h.instance AND i.priority IS NOT NULL))
  ORDER BY h.term DESC
@@ -49,10 +62,12 @@ SELECT h.term, h.instance, h.hostname, h.run_command_digest,
 -- name: record_start
 -- Runs in the fenced transaction that read the recent runs. The interval is rounded outward, because PostgreSQL stores
 -- only microseconds. No row is updated if an earlier attempt of the same invocation has committed in the meantime.
+-- A forced run is dated at the epoch, so that no release finds it in the window of an invocation.
 UPDATE leadership_history
    SET run_started_at = clock_timestamp(),
-       run_invoked = tstzrange(:earliest::timestamptz - interval '1 microsecond',
-                               :latest::timestamptz + interval '1 microsecond', '[]'),
+       run_invoked = CASE WHEN :forced THEN tstzrange('epoch', 'epoch', '[]')
+                          ELSE tstzrange(:earliest::timestamptz - interval '1 microsecond',
+                                         :latest::timestamptz + interval '1 microsecond', '[]') END,
        run_command_digest = :command_digest, run_timeout = :timeout_ms::bigint * interval '1 millisecond'
  WHERE group_name = :group_name AND term = :term AND instance = :instance AND run_started_at IS NULL;
 
@@ -73,6 +88,18 @@ UPDATE leadership_jobs
    AND (coalesce(blocking_term, 0) < :term
         OR blocking_term = :term AND skipped_runs < 3
            AND invoked_at > skipped_at + :window_ms * interval '1 millisecond');
+
+-- name: record_host
+-- Stores that the host has started or skipped the run of :term. A late write does not replace a later term. Only the
+-- 500 most recent hosts are kept, because a pod has a new name for every run.
+UPDATE leadership_jobs
+   SET hosts = (SELECT jsonb_object_agg(hostname, term)
+                  FROM (SELECT hostname, max(term) AS term
+                          FROM (SELECT key, value::bigint FROM jsonb_each_text(hosts)
+                                 UNION ALL
+                                SELECT :hostname::text, :term::bigint) AS entries (hostname, term)
+                         GROUP BY hostname ORDER BY 2 DESC LIMIT 500) recent)
+ WHERE group_name = :group_name AND expect_every IS NOT NULL;
 
 -- name: record_restart
 -- With --restart, a run can fail indefinitely without ending. A late write does not overwrite the result.

@@ -6,6 +6,7 @@ import io.incumbent.app.startup.ExitMessage;
 import io.incumbent.app.startup.Launcher;
 import io.incumbent.app.startup.StartupSettings;
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.os.HostTimeZone;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.ProcessTitle;
 import io.incumbent.run.ProgramSignals;
@@ -46,6 +47,7 @@ final class RunCommand {
         if (options.once()) {
             System.setProperty("incumbent.election.failback-delay", ""); // A failback would interrupt the job.
         }
+        HostTimeZone.applyTz();
         ProgramSignals.ignoreForwardedSignals();
         StartupSettings.logToStandardError();
         StartupSettings.ignoreWorkingDirectory();

@@ -8,6 +8,7 @@ import io.incumbent.election.ProgramExitListener;
 import io.incumbent.election.Term;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.os.Descriptors;
 import io.incumbent.run.job.JobReport;
 import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.RecordedRun;
@@ -30,6 +31,8 @@ record ApplicationExit(
     /** The exit code for an internal error, from sysexits.h. */
     private static final int EX_SOFTWARE = 70;
 
+    private static final int STDERR_FILENO = 2;
+
     /** How long the shutdown may take in {@link #exitPromptly}. It calls the stores, which may not respond. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
@@ -46,7 +49,9 @@ record ApplicationExit(
     @Override
     public void jobEnded(JobEnding ending) {
         var report = JobReport.of(ending, leadership.state());
-        if (!report.routine()) {
+        // Any skip may surprise a person who has started the job by hand.
+        boolean skippedAtTerminal = ending instanceof JobEnding.Skipped && Descriptors.isTerminal(STDERR_FILENO);
+        if (!report.routine() || skippedAtTerminal) {
             notices.print(report.message());
         } else if (ending instanceof JobEnding.Skipped) {
             LOG.progress(report.message());
@@ -66,6 +71,7 @@ record ApplicationExit(
             case JobEnding.Ran _,
                     JobEnding.Skipped _,
                     JobEnding.LeaderWithoutRun _,
+                    JobEnding.NoSchedule _,
                     JobEnding.NoLeader _,
                     JobEnding.Unconfirmed _ -> exitPromptly(exitCode);
         }

@@ -3,7 +3,6 @@ package io.incumbent.run;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.run.job.RunLog;
 import io.incumbent.run.lifecycle.JobEnding;
-import io.incumbent.run.lifecycle.RunDecision.SkipReason;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -24,12 +23,7 @@ record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, Duration outage
         runLog.ifPresent(runs -> runs.monitoring().recordRestart(exitCode));
     }
 
-    /** Records why a job did not run. If it did run, its result has already been stored. */
     void recordEnding(JobEnding ending) {
-        if (ending instanceof JobEnding.NoLeader || ending instanceof JobEnding.Unconfirmed) {
-            runLog.ifPresent(runs -> runs.monitoring().recordMiss());
-        } else if (ending instanceof JobEnding.Skipped(var reason, var run) && reason == SkipReason.STILL_RUNNING) {
-            runs().monitoring().recordSkip(run.term());
-        }
+        runLog.ifPresent(runs -> runs.monitoring().recordEnding(ending));
     }
 }

@@ -43,7 +43,7 @@ class ReleasedCommandLinesTest {
             """)
     void runsProgram(String line, String command, Duration stopTimeout, String flags) {
         var defaultJob =
-                new JobOptions(Duration.ofSeconds(30), Optional.empty(), Optional.empty(), Optional.empty(), false);
+                new JobOptions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
 
         assertThat(TestCli.programOptions(line.split(" ")))
                 .isEqualTo(new ProgramOptions(

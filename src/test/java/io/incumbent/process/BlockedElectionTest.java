@@ -29,7 +29,7 @@ class BlockedElectionTest {
         try (var redis = RedisServer.start();
                 var cluster = InstanceCluster.stable(redis, Map.of());
                 var blocker = PostgresServer.connect(cluster.setting("INCUMBENT_DATABASE_URL"))) {
-            cluster.execute(Map.of(), 0, "run", "--once", "--", "true");
+            cluster.execute(Map.of(), 0, "run", "--once", "--window=30s", "--", "true");
             blocker.setAutoCommit(false);
             Sql.execute(blocker, LeadershipStoreFixture.lockFenceSql(cluster.group()));
             var call =

@@ -88,7 +88,7 @@ class BlockedOutputTest {
     @Test
     void successfulJobExits() throws Exception {
         try (var cluster = cluster(BOTH_STREAMS)) {
-            cluster.execute(Map.of(), 0, "run", "--once", "true");
+            cluster.execute(Map.of(), 0, "run", "--once", "--window=30s", "true");
 
             assertThat(cluster.rows(END_REASONS)).containsExactly("exited");
         }
@@ -97,7 +97,7 @@ class BlockedOutputTest {
     @Test
     void jobThatBlocksOnItsOutputTimesOut() throws Exception {
         try (var cluster = cluster(BOTH_STREAMS)) {
-            cluster.execute(Map.of(), 124, "run", "--once", "--timeout=200ms", "echo", "blocked");
+            cluster.execute(Map.of(), 124, "run", "--once", "--window=30s", "--timeout=200ms", "echo", "blocked");
 
             assertThat(cluster.rows(END_REASONS)).containsExactly("exited");
         }

@@ -10,6 +10,8 @@ import io.incumbent.stores.RedisServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code incumbent run --once} with real processes, at a log level that shows only notices and errors. */
 @NeedsProcesses
@@ -58,7 +61,8 @@ class CronJobTest {
             var running = job(cluster, "1h", HANGING_JOB);
             running.awaitLog("started");
 
-            var duplicate = job(cluster, "1h", HANGING_JOB);
+            var otherHost = InstanceCluster.withOverrides(QUIET, Map.of("INCUMBENT_ELECTION_HOSTNAME", "other"));
+            var duplicate = cluster.run(otherHost, "run", "--once", "--window=1h", "sh", "-c", HANGING_JOB);
             var nextTick = job(cluster, "100ms", HANGING_JOB);
 
             assertThat(List.of(duplicate.awaitExit(), nextTick.awaitExit())).containsOnly(75);
@@ -80,7 +84,7 @@ class CronJobTest {
         try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
 
             PostgresServer.execute(database, EXPIRED_TERM.formatted(cluster.group()));
-            var slow = cluster.run(QUIET, "run", "--once", "--timeout", "200ms", "--", "sleep", "9999");
+            var slow = cluster.run(QUIET, "run", "--once", "--window=30s", "--timeout", "200ms", "--", "sleep", "9999");
             assertThat(slow.awaitExit()).as(() -> cluster.log(slow)).isEqualTo(124);
             assertThat(cluster.log(slow)).contains("--timeout").hasLineCount(1);
 
@@ -131,11 +135,27 @@ class CronJobTest {
     }
 
     @Test
+    void jobNeedsAScheduleUnlessItIsForcedOrTheGroupHasOne(@TempDir Path directory) throws Exception {
+        var zoneFile =
+                Files.createDirectories(directory.resolve("zoneinfo/Europe")).resolve("Stockholm");
+        var zone = Map.of("TZ", ":" + Files.createFile(zoneFile));
+        try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            assertThat(cluster.execute(QUIET, 2, "run", "--once", "true")).contains("--expect-every");
+
+            cluster.execute(zone, 0, "run", "--once", "--force", "--expect-every=@yearly", "true");
+            cluster.execute(QUIET, 0, "run", "--once", "true");
+
+            cluster.awaitRows("SELECT expect_cron FROM leadership_jobs", "CRON_TZ=Europe/Stockholm @yearly");
+        }
+    }
+
+    @Test
     void recordsKilledLeftoversExceptForIdleHelpers() throws Exception {
         try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
             var script = "setsid sh -c 'printf $INCUMBENT_GROUP >/proc/$$/comm; kill -STOP $$' &";
-            var upload = cluster.run(QUIET, "run", "--once", "--group=upload", "--timeout=1h", "sh", "-c", script);
-            var helper = cluster.run(QUIET, "run", "--once", "--group=gpg-agent", "sh", "-c", script);
+            var upload = cluster.run(
+                    QUIET, "run", "--once", "--window=30s", "--group=upload", "--timeout=1h", "sh", "-c", script);
+            var helper = cluster.run(QUIET, "run", "--once", "--window=30s", "--group=gpg-agent", "sh", "-c", script);
 
             assertThat(List.of(upload.awaitExit(), helper.awaitExit())).containsOnly(0);
             assertThat(cluster.log(helper)).isEmpty();
@@ -164,7 +184,8 @@ class CronJobTest {
             ownPostgres.stop();
             ownRedis.stop();
             var impatient = Map.of("INCUMBENT_SCHEMA_GIVE_UP_AFTER", "100ms");
-            var job = cluster.run(impatient, "run", "--once", "--restart", "--start-deadline=10m", "--", "true");
+            var job = cluster.run(
+                    impatient, "run", "--once", "--window=30s", "--restart", "--start-deadline=10m", "--", "true");
             job.awaitLog("Redis is unreachable");
 
             ownRedis.startAgain();
@@ -184,7 +205,7 @@ class CronJobTest {
                         "jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/incumbent",
                         "INCUMBENT_REDIS_HOSTS",
                         "redis://127.0.0.1:" + silent.getLocalPort()))) {
-            var job = cluster.run(QUIET, "run", "--once", "--start-deadline=3s", "--", "true");
+            var job = cluster.run(QUIET, "run", "--once", "--window=30s", "--start-deadline=3s", "--", "true");
 
             assertThat(job.awaitExit()).as(() -> cluster.log(job)).isEqualTo(69);
             assertThat(cluster.log(job)).contains("waitingFor=database", "--start-deadline");

@@ -120,7 +120,7 @@ class PreferredLeaderTest {
         var finished = directory.resolve("finished");
         try (var group = new OperatedGroup(directory, "redis", settings)) {
             var script = "echo job started; until test -e %s; do sleep 0.1; done".formatted(finished);
-            var job = group.cluster.run(Map.of(), "run", "--once", "--", "sh", "-c", script);
+            var job = group.cluster.run(Map.of(), "run", "--once", "--window=30s", "--", "sh", "-c", script);
             job.awaitLog("job started");
             group.awaitStandby(group.cluster.start(PREFERRED));
             awaitRenewals(group);

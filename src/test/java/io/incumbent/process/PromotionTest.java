@@ -115,7 +115,7 @@ class PromotionTest {
 
     /** Leaves a released term behind, and returns it. */
     private long runJob(InstanceCluster cluster) throws IOException {
-        cluster.execute(Map.of(), 0, "run", "--once", "--", "true");
+        cluster.execute(Map.of(), 0, "run", "--once", "--window=30s", "--", "true");
         awaitOnReplica("SELECT released_at IS NOT NULL FROM leadership");
         return Long.parseLong(cluster.rows("SELECT term FROM leadership").getFirst());
     }

@@ -47,8 +47,8 @@ class QuietRunTest {
             String[] job = {"run", "--once", "--quiet", "--window=1h", "sh", "-c", "echo out; echo err >&2"};
 
             assertThat(cluster.execute(Map.of(), 0, job)).isEqualTo("out\nerr\n");
-            assertThat(cluster.execute(Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "INFO"), 75, job))
-                    .isEmpty();
+            var otherHost = Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "INFO", "INCUMBENT_ELECTION_HOSTNAME", "other");
+            assertThat(cluster.execute(otherHost, 75, job)).isEmpty();
         }
     }
 

@@ -236,11 +236,13 @@ class RunCommandTest {
     void jobReceivesStandardInputOnlyOnRequest() throws Exception {
         var quiet = Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "ERROR");
         try (var cluster = cluster("sh", "-c", "exec \"$@\" <<END\nsome data\nEND", "sh")) {
-            var passed = cluster.run(quiet, "run", "--once", "--group", cluster.group() + "b", "--stdin", "cat");
+            var passed = cluster.run(
+                    quiet, "run", "--once", "--window=30s", "--group", cluster.group() + "b", "--stdin", "cat");
             var discarded = cluster.run(quiet, "run", "--once", "--window=1h", "cat");
             assertThat(passed.awaitExit()).isZero();
             assertThat(discarded.awaitExit()).isZero();
-            var skipped = cluster.run(quiet, "run", "--once", "--window=1h", "cat");
+            var otherHost = InstanceCluster.withOverrides(quiet, Map.of("INCUMBENT_ELECTION_HOSTNAME", "other"));
+            var skipped = cluster.run(otherHost, "run", "--once", "--window=1h", "cat");
 
             assertThat(skipped.awaitExit()).isEqualTo(75);
             assertThat(cluster.log(passed)).isEqualTo("some data\n");

@@ -20,7 +20,7 @@ public enum Command {
             If the program exits on its own and --restart is not set, Incumbent exits with the same code (except that \
             192 becomes 255), or with 128 + N if the program was killed by OS signal N.""", """
             incumbent run -- python3 bot.py
-            incumbent run --once --quiet --group backup --timeout 1h -- /opt/backup"""),
+            incumbent run --once --group backup --expect-every @daily -- /opt/backup"""),
     CHECK(Group.SETUP, "Check the configuration, the stores and the delivery targets.", """
             This command uses the same settings as an instance. It prints a checklist with a fix for each failure, \
             and the effective settings with secrets redacted. It changes nothing and does not join the election.""", """

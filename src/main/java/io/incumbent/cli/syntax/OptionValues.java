@@ -3,6 +3,7 @@ package io.incumbent.cli.syntax;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.os.HostTimeZone;
 import io.incumbent.platform.time.Recurrence;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.DurationConverter;
@@ -10,7 +11,6 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -47,10 +47,11 @@ final class OptionValues {
                     "a number and a unit (s, m for minutes, h or d), such as 7d, or a cron expression in"
                             + " quotes, such as '0 2 * * MON-FRI' or '@monthly'");
         }
-        var zone = System.getenv().getOrDefault("CRON_TZ", "");
         try {
+            boolean namesZone = text.strip().startsWith("CRON_TZ=");
             return Recurrence.Cron.parse(
-                    text, zone.isEmpty() ? ZoneId.systemDefault().getId() : zone);
+                    text,
+                    namesZone ? "UTC" : HostTimeZone.ofThisProcess().resolve().getId());
         } catch (IllegalArgumentException e) {
             throw invalid(text, "a valid cron expression: " + LogText.oneLine(String.valueOf(e.getMessage())));
         }

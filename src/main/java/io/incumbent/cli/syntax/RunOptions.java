@@ -40,6 +40,7 @@ public final class RunOptions {
     private static final String TIMEOUT = "--timeout";
     private static final String START_DEADLINE = "--start-deadline";
     private static final String EXPECT_EVERY = "--expect-every";
+    private static final String FORCE = "--force";
     private static final String STDIN = "--stdin";
     private static final String PASS_SETTINGS = "--pass-settings";
 
@@ -81,11 +82,11 @@ public final class RunOptions {
                         List.of("control-group", "mixed")),
                 flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000)."),
                 flag(ONCE, """
-                        Run the program as a job that starts at most once per group and window. Use this for cron \
-                        jobs that start on several hosts at once."""),
+                        Run the program as a job that starts on only one of the hosts that invoke it, for example \
+                        from cron. It needs --expect-every or --window."""),
                 duration(WINDOW, MIN_DURATION, MAX_DURATION, """
                         With --once, invocations that begin within this time of each other count as the same run. \
-                        Keep it below the time between runs. Default: 30s."""),
+                        Keep it below the time between runs. By default, --expect-every decides."""),
                 duration(TIMEOUT, MIN_DURATION, MAX_DURATION, """
                         With --once, stop the job after this time and exit with code 124. Default: no limit."""),
                 duration(START_DEADLINE, MIN_DURATION, MAX_DURATION, """
@@ -97,9 +98,13 @@ public final class RunOptions {
                         Recurrence.class,
                         text -> OptionValues.recurrence(text, MAX_DURATION),
                         """
-                                With --once, report the job as overdue unless it succeeds this often: a duration \
-                                (m and M both mean minutes), or a cron expression such as '0 2 * * MON-FRI'. The \
-                                value is kept until you change it, or remove it with 0."""),
+                                With --once, when the job runs: a cron expression such as '0 2 * * MON-FRI', or a \
+                                duration (m and M both mean minutes). A late host skips a run that has already \
+                                started, and a job that does not succeed this often is overdue. The value is kept \
+                                until you change it, or remove it with 0."""),
+                flag(FORCE, """
+                        With --once, run the job now, unless it is still running. This does not replace a scheduled \
+                        run."""),
                 flag(STDIN, "With --once, pass standard input to the job. By default, its input is empty."),
                 flag(Options.QUIET, """
                         Print only warnings and errors, so that cron sends no mail for a normal run. The program's \
@@ -186,14 +191,20 @@ public final class RunOptions {
                         + " the input that was already read. Redirect the input inside the command instead:"
                         + " -- sh -c 'exec COMMAND <FILE'");
             }
-            return Optional.of(new JobOptions(
-                    invocation.option(WINDOW, Duration.class).orElse(JobOptions.DEFAULT_WINDOW),
+            var job = new JobOptions(
+                    invocation.option(WINDOW, Duration.class),
                     invocation.option(TIMEOUT, Duration.class),
                     invocation.option(START_DEADLINE, Duration.class),
                     invocation.option(EXPECT_EVERY, Recurrence.class),
-                    invocation.has(STDIN)));
+                    invocation.has(STDIN),
+                    invocation.has(FORCE));
+            if (job.removesSchedule() && job.rule().isEmpty()) {
+                throw invocation.usageError("--expect-every 0 removes the job's schedule, so the job needs --window."
+                        + " Example: --window 30s");
+            }
+            return Optional.of(job);
         }
-        for (var option : List.of(WINDOW, TIMEOUT, START_DEADLINE, EXPECT_EVERY, STDIN)) {
+        for (var option : List.of(WINDOW, TIMEOUT, START_DEADLINE, EXPECT_EVERY, FORCE, STDIN)) {
             if (invocation.has(option)) {
                 throw invocation.usageError(option + " applies only to a job. Add --once.");
             }

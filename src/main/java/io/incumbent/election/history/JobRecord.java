@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * What PostgreSQL stores about a job, apart from its runs. An <em>invocation</em> is one {@code incumbent run --once}.
- * The invocations that begin within one {@code --window} of each other share a single run.
+ * The invocations that the hosts start for the same scheduled time share a single run.
  *
  * @param expectEvery how often the job should succeed, if that has been recorded
  * @param expectedSince when {@code expectEvery} was first recorded

@@ -3,6 +3,7 @@ package io.incumbent.election.status;
 import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.platform.time.Recurrence;
+import io.incumbent.platform.time.ScheduledTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -22,9 +23,6 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
 
     private static final Duration MIN_CRON_GRACE = Duration.ofMinutes(1);
     private static final Duration MAX_CRON_GRACE = Duration.ofHours(1);
-
-    /** If a host's clock is ahead of the database's, its runs appear to start before their scheduled time. */
-    private static final Duration CLOCK_SKEW = Duration.ofSeconds(30);
 
     Optional<Instant> lastSuccess() {
         return latest(job.succeededAt(), successfulRun().map(JobRun::endedAt));
@@ -47,8 +45,9 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
     }
 
     private Instant cronDeadline(Recurrence.Cron cron, Instant since) {
-        // A run may appear to start up to CLOCK_SKEW early, so a success also covers a time scheduled within that span.
-        var coveredUntil = successfulRun().map(run -> run.startedAt().plus(CLOCK_SKEW));
+        // If a host's clock is ahead of the database's, its run can end before the scheduled time that it belongs to.
+        var coveredUntil = successfulRun()
+                .map(run -> ScheduledTime.covering(run.startedAt(), cron).at());
         var scheduled = cron.next(coveredUntil.filter(since::isBefore).orElse(since));
         var following = cron.next(scheduled);
         long grace = Math.clamp(

@@ -6,6 +6,8 @@ import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Recurrence;
+import io.incumbent.run.lifecycle.JobEnding;
+import io.incumbent.run.lifecycle.RunDecision.SkipReason;
 import io.incumbent.run.options.JobOptions;
 import io.incumbent.run.process.CommandLineException;
 import java.sql.Connection;
@@ -14,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Stores the expected schedule of a job, and its missed, skipped and restarted runs. Only monitoring reads them. */
+/** Stores the expected schedule of a job, its hosts, and its missed, skipped and restarted runs. */
 public final class JobMonitoring {
 
     private static final Log LOG = Log.of(JobMonitoring.class);
@@ -23,6 +25,7 @@ public final class JobMonitoring {
     private static final SqlStatement REGISTER = SqlStatement.load(FILE, "register");
     private static final SqlStatement RECORD_MISS = SqlStatement.load(FILE, "record_miss");
     private static final SqlStatement RECORD_SKIP = SqlStatement.load(FILE, "record_skip");
+    private static final SqlStatement RECORD_HOST = SqlStatement.load(FILE, "record_host");
     private static final SqlStatement RECORD_RESTART = SqlStatement.load(FILE, "record_restart");
 
     /** Limits how much longer an invocation takes to give up if PostgreSQL does not respond. */
@@ -60,13 +63,48 @@ public final class JobMonitoring {
                 .execute(connection);
     }
 
+    /**
+     * Tries to store how the invocation ended, apart from the result of its run. A skip is stored only now that it is
+     * final, because a repeated check would take the record for that of an earlier invocation, and start the job.
+     */
+    public void recordEnding(JobEnding ending) {
+        if (job.force()) {
+            return;
+        }
+        switch (ending) {
+            case JobEnding.Ran ran -> recordHost(ran.term());
+            case JobEnding.Skipped(var reason, var run) -> {
+                recordHost(run.term());
+                if (reason == SkipReason.STILL_RUNNING) {
+                    recordSkip(run.term());
+                }
+            }
+            case JobEnding.NoLeader _, JobEnding.Unconfirmed _ -> recordMiss();
+            case JobEnding.NoSchedule _ ->
+                storeMiss(Optional.of("it has neither --expect-every nor --window on " + identity.hostname()));
+            case JobEnding.LeaderWithoutRun _ -> {}
+        }
+    }
+
+    private void recordHost(Term run) {
+        if (job.window().isEmpty()) {
+            writeAndWait(RECORD_HOST
+                    .with("group_name", identity.group())
+                    .with("hostname", identity.hostname())
+                    .with("term", run.number())::execute);
+        }
+    }
+
     /** Tries to store that this invocation gave up without running the job. A Redis outage does not prevent this. */
-    public void recordMiss() {
+    void recordMiss() {
         storeMiss(Optional.empty());
     }
 
     /** Tries to store that the command cannot be started. The command is omitted, because it can contain secrets. */
     public void recordStartFailure(int exitCode) {
+        if (job.force()) {
+            return;
+        }
         var problem = exitCode == CommandLineException.NOT_FOUND ? "was not found" : "is not executable";
         storeMiss(Optional.of("its program or interpreter %s on %s (exit code %d)"
                 .formatted(problem, identity.hostname(), exitCode)));
@@ -77,19 +115,19 @@ public final class JobMonitoring {
             registerOn(connection);
             return RECORD_MISS
                     .with("group_name", identity.group())
-                    .with("window_age_ms", age.get().plus(job.window()))
+                    .with("window_age_ms", age.get().plus(job.minWindow()))
                     .with("cause", cause)
                     .execute(connection);
         });
     }
 
     /** Tries to store that this invocation was skipped because the run of an earlier window is still running. */
-    public void recordSkip(Term blockingTerm) {
+    void recordSkip(Term blockingTerm) {
         writeAndWait(connection -> RECORD_SKIP
                 .with("group_name", identity.group())
                 .with("term", blockingTerm.number())
                 .with("age_ms", age.get())
-                .with("window_ms", job.window())
+                .with("window_ms", job.minWindow())
                 .execute(connection));
     }
 
@@ -115,7 +153,7 @@ public final class JobMonitoring {
             try {
                 connections.withConnection(write);
             } catch (SQLException | RuntimeException e) {
-                LOG.debug("cannot record the failure of the job", e);
+                LOG.debug("cannot update the record of the job", e);
             }
         });
     }

@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
 /**
  * The exit code and the explanation for an invocation of {@code incumbent run --once}.
  *
- * @param routine whether the message is only logged. If false, it is printed regardless of the log level.
+ * @param routine whether the message needs no attention. If false, it is printed regardless of the log level.
  */
 public record JobReport(int exitCode, String message, boolean routine) {
 
@@ -22,6 +22,7 @@ public record JobReport(int exitCode, String message, boolean routine) {
     static final int EX_UNAVAILABLE = 69;
     static final int EX_TEMPFAIL = 75;
 
+    private static final int USAGE_ERROR = 2;
     private static final int KILLED = 137;
 
     public static JobReport of(JobEnding ending, LeadershipState state) {
@@ -41,6 +42,12 @@ public record JobReport(int exitCode, String message, boolean routine) {
                                         + " release, or a daemon in the same group.")
                                 .formatted(job, leader, startDeadline(waited)));
             }
+            case JobEnding.NoSchedule _ ->
+                notice(
+                        USAGE_ERROR,
+                        job + " needs --expect-every or --window, so that a host that starts late does not repeat a"
+                                + " run. Pass its schedule, as in --expect-every '0 2 * * *'. To run it by hand, add"
+                                + " --force.");
             case JobEnding.NoLeader(var waited) -> unavailable(noLeaderMessage(state, waited));
             case JobEnding.Unconfirmed(var waited, var cause) ->
                 unavailable("giving up on %s because its runs could not be checked or recorded within %s: %s"
@@ -54,7 +61,7 @@ public record JobReport(int exitCode, String message, boolean routine) {
     }
 
     private static JobReport ofResult(String job, RunResult result) {
-        var noRetry = " It is not started again in this window.";
+        var noRetry = " No other host repeats this run.";
         return switch (result) {
             case RunResult.Exited(int exitCode, var _)
             when exitCode == KILLED ->
@@ -73,18 +80,24 @@ public record JobReport(int exitCode, String message, boolean routine) {
             case RunResult.Stopped _ -> unavailable(job + " was interrupted by a shutdown or a switchover." + noRetry);
             case RunResult.NotStarted _ ->
                 unavailable(job + " did not start, because this instance stopped being the leader just after it had"
-                        + " recorded the run. No other host starts it in this window.");
+                        + " recorded the run. To run it now, add --force.");
         };
     }
 
     private static String describe(RunDecision.SkipReason reason, RecordedRun run) {
+        var force = " To run it anyway, add --force.";
         var template = switch (reason) {
-            case DUPLICATE -> "it already started %s";
+            case DUPLICATE -> "it already started %s." + force;
             case DIFFERENT_COMMAND ->
-                "a different command started in the same group and window, %s. Give each job its own --group.";
-            case INTERRUPTED -> "it already started %s, and was interrupted";
-            case OUTCOME_UNKNOWN -> "it already started %s, and the outcome of that run is unknown";
-            case STILL_RUNNING -> "the run that started %s is still running. To stop a job that hangs, set --timeout.";
+                "a different command already started in the same group, %s. Give each job its own --group." + force;
+            case FAILED -> "it already started %s, and failed." + force;
+            case INTERRUPTED -> "it already started %s, and was interrupted." + force;
+            case OUTCOME_UNKNOWN -> "it already started %s, and the outcome of that run is unknown." + force;
+            case SAME_HOST -> "it already started %s, which is this host." + force;
+            case OFF_SCHEDULE -> "it already started %s, which counts for the same scheduled time." + force;
+            case STILL_RUNNING ->
+                "the run that started %s is still running. Runs never overlap, even with --force. To stop a job that"
+                        + " hangs, set --timeout.";
         };
         return template.formatted(where(run));
     }

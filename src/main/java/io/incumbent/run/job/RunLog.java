@@ -10,7 +10,9 @@ import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
+import io.incumbent.run.lifecycle.DuplicateRule;
 import io.incumbent.run.lifecycle.InvocationTime;
+import io.incumbent.run.lifecycle.JobInvocation;
 import io.incumbent.run.lifecycle.ProgramEvent;
 import io.incumbent.run.lifecycle.RecordedRun;
 import io.incumbent.run.lifecycle.RunDecision;
@@ -28,7 +30,7 @@ import java.util.function.Supplier;
 
 /**
  * Reads and records the runs of the group's job in PostgreSQL, on behalf of one <em>invocation</em>: this process of
- * {@code incumbent run --once}. Invocations that begin within the job's <em>window</em> of each other share one run.
+ * {@code incumbent run --once}. A {@link DuplicateRule} decides which invocations share one run.
  */
 public final class RunLog {
 
@@ -80,7 +82,7 @@ public final class RunLog {
     }
 
     /**
-     * Records a run unless another is in the window or still running. If the call fails, it is safe to repeat.
+     * Records a run unless this invocation is skipped. If the call fails, it is safe to repeat.
      *
      * @param extension the time that does not count against the start deadline, such as the wait after a promotion
      */
@@ -106,6 +108,7 @@ public final class RunLog {
         int updated = ofOwnRun(RECORD_START, term)
                 .with("earliest", invoked.earliest())
                 .with("latest", invoked.latest())
+                .with("forced", job.force())
                 .with("command_digest", commandDigest)
                 .with("timeout_ms", job.timeout().map(Duration::toMillis))
                 .execute(connection);
@@ -191,15 +194,23 @@ public final class RunLog {
     }
 
     private RunDecision decide(Connection connection, InvocationTime invoked) throws SQLException {
+        var stored = StoredJob.read(connection, identity);
+        var rule = job.rule().or(stored::rule).orElse(null);
+        if (rule == null) {
+            return new RunDecision.NoSchedule();
+        }
         // During a ride-through, the leader's term expires in PostgreSQL, but its run must still count as running.
         var state = leadership.state();
         var ridingTerm =
                 state.ridingThrough() ? state.leader().map(LeaderRecord::term).orElse(Term.NONE) : Term.NONE;
         var runs = RECENT.with("group_name", identity.group())
-                .with("since", invoked.earliest().minus(job.window()))
+                .with("since", rule.allRunsSince(invoked))
+                .with("last_run_since", rule.lastRunSince(invoked))
                 .with("riding_term", ridingTerm.number())
                 .query(connection, RunLog::readRun);
-        return RunDecision.of(identity.instance(), invoked, job.window(), commandDigest, runs);
+        var invocation = new JobInvocation(
+                identity.instance(), identity.hostname(), invoked, commandDigest, stored.lastRunOfHost());
+        return RunDecision.of(invocation, rule, runs);
     }
 
     private static RecordedRun readRun(ResultSet row) throws SQLException {
@@ -210,7 +221,8 @@ public final class RunLog {
                 new InvocationTime(Sql.instant(row, "invoked_earliest"), Sql.instant(row, "invoked_latest")),
                 Sql.instant(row, "started_at"),
                 Optional.ofNullable(row.getString("run_command_digest")),
-                RecordedRun.Status.valueOf(row.getString("status")));
+                RecordedRun.Status.valueOf(row.getString("status")),
+                row.getBoolean("forced"));
     }
 
     private static ProgramEvent failed(Exception error) {

@@ -1,5 +1,7 @@
 package io.incumbent.run.lifecycle;
 
+import io.incumbent.platform.time.Durations;
+import io.incumbent.platform.time.ScheduledTime;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -24,5 +26,15 @@ public record InvocationTime(Instant earliest, Instant latest) {
     /** Returns whether the two invocations can have started at most {@code window} apart. */
     boolean isWithin(Duration window, InvocationTime other) {
         return !other.latest.isBefore(earliest.minus(window)) && !other.earliest.isAfter(latest.plus(window));
+    }
+
+    /** Returns the longest time that can lie between the two invocations. */
+    Duration maxDistance(InvocationTime other) {
+        return Durations.max(Duration.between(earliest, other.latest), Duration.between(other.earliest, latest));
+    }
+
+    /** Returns whether the invocation certainly belongs to the scheduled time. */
+    boolean isCoveredBy(ScheduledTime scheduled) {
+        return scheduled.covers(earliest) && scheduled.covers(latest);
     }
 }

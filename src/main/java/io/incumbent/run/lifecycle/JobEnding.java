@@ -15,6 +15,9 @@ public sealed interface JobEnding {
     /** Another instance is the leader, but has recorded no run. It runs a daemon, or an earlier release. */
     record LeaderWithoutRun(Duration waited) implements JobEnding {}
 
+    /** The job has neither {@code --window} nor {@code --expect-every}. */
+    record NoSchedule() implements JobEnding {}
+
     record NoLeader(Duration waited) implements JobEnding {}
 
     /** The runs could not be read, or the start of this run could not be confirmed. */

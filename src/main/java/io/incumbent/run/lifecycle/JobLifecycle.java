@@ -100,6 +100,7 @@ public record JobLifecycle(
                         : end(goal, new JobEnding.Skipped(reason, run));
             }
             case RunsChecked(RunDecision.Vacant _) -> to(waiting.afterCheck(Optional.empty(), nextCheck), goal);
+            case RunsChecked(RunDecision.NoSchedule _) -> end(goal, new JobEnding.NoSchedule());
             case RunsChecked(RunDecision.TooLate _) ->
                 end(goal, new JobEnding.Unconfirmed(maxWait(), "PostgreSQL responded only after the deadline"));
             case ProgramEvent.CheckFailed(var cause) -> to(waiting.afterFailedCheck(cause, nextCheck), goal);

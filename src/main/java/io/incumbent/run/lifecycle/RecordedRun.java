@@ -8,6 +8,7 @@ import java.util.Optional;
  * A run of the group's job, as stored in PostgreSQL.
  *
  * @param commandDigest identifies the command, or is empty if an earlier release ran it
+ * @param forced whether it was started with {@code --force}, in which case {@code invoked} has no meaning
  */
 public record RecordedRun(
         Term term,
@@ -16,12 +17,15 @@ public record RecordedRun(
         InvocationTime invoked,
         Instant startedAt,
         Optional<String> commandDigest,
-        Status status) {
+        Status status,
+        boolean forced) {
 
     public enum Status {
         RUNNING,
-        /** The job exited on its own or timed out. */
+        /** The job succeeded, or an earlier release recorded no exit code. */
         FINISHED,
+        /** The job exited with a code other than 0, or timed out. */
+        FAILED,
         INTERRUPTED,
         /** The term ended without a result, for example because the host crashed. */
         UNKNOWN

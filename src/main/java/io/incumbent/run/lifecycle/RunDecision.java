@@ -20,25 +20,31 @@ public sealed interface RunDecision {
     /** The runs were read after the start deadline, when retention may already have deleted a duplicate run. */
     record TooLate() implements RunDecision {}
 
+    /** Neither the command line nor the group's record says which invocations belong to the same run. */
+    record NoSchedule() implements RunDecision {}
+
     enum SkipReason {
-        /** The same command runs or ran in this window. This is the only reason that needs no attention. */
+        /** Another host runs or ran the same command. This is the only reason that needs no attention. */
         DUPLICATE,
         DIFFERENT_COMMAND,
+        FAILED,
         INTERRUPTED,
         OUTCOME_UNKNOWN,
-        /** A run outside this window has not ended yet. */
+        /** A scheduler invokes a job once per host, so a person has probably started one of the two invocations. */
+        SAME_HOST,
+        /** See {@link DuplicateRule#isOffSchedule}. */
+        OFF_SCHEDULE,
+        /** A run that this invocation does not belong to has not ended yet. */
         STILL_RUNNING
     }
 
     /**
      * Decides for an invocation. Only a leader may act on {@link Vacant}, in the fenced transaction that read the runs.
      *
-     * @param instance the ID of this process, which records at most one run
-     * @param window how close in time another invocation must be to count as a duplicate
-     * @param runs the latest runs, newest first, including all that can be within the window
+     * @param runs the latest runs, newest first, including all that the rule needs
      */
-    static RunDecision of(
-            String instance, InvocationTime invoked, Duration window, String commandDigest, List<RecordedRun> runs) {
+    static RunDecision of(JobInvocation invocation, DuplicateRule rule, List<RecordedRun> runs) {
+        var instance = invocation.instance();
         var previous =
                 runs.stream().filter(run -> !run.instance().equals(instance)).findFirst();
         var unknown = previous.filter(run -> run.status() == RecordedRun.Status.UNKNOWN);
@@ -47,10 +53,10 @@ public sealed interface RunDecision {
         if (own.isPresent()) {
             return new Recorded(own.get().term(), unknown);
         }
-        for (var run : runs) {
-            if (invoked.isWithin(window, run.invoked())) {
-                return new Skip(reasonToSkip(run, commandDigest), run);
-            }
+        var duplicate = rule.findRun(
+                invocation, runs.stream().filter(run -> !run.forced()).toList());
+        if (duplicate.isPresent()) {
+            return new Skip(reasonToSkip(invocation, rule, duplicate.get()), duplicate.get());
         }
         for (var run : runs) {
             if (run.status() == RecordedRun.Status.RUNNING) {
@@ -71,12 +77,18 @@ public sealed interface RunDecision {
         return late && this instanceof Vacant ? new TooLate() : this;
     }
 
-    private static SkipReason reasonToSkip(RecordedRun run, String commandDigest) {
-        if (run.commandDigest().isPresent() && !run.commandDigest().get().equals(commandDigest)) {
+    private static SkipReason reasonToSkip(JobInvocation invocation, DuplicateRule rule, RecordedRun run) {
+        if (run.commandDigest().isPresent() && !run.commandDigest().get().equals(invocation.commandDigest())) {
             return SkipReason.DIFFERENT_COMMAND;
         }
         return switch (run.status()) {
-            case RUNNING, FINISHED -> SkipReason.DUPLICATE;
+            case RUNNING, FINISHED -> {
+                if (invocation.isOnHostOf(run)) {
+                    yield SkipReason.SAME_HOST;
+                }
+                yield rule.isOffSchedule(invocation.time(), run) ? SkipReason.OFF_SCHEDULE : SkipReason.DUPLICATE;
+            }
+            case FAILED -> SkipReason.FAILED;
             case INTERRUPTED -> SkipReason.INTERRUPTED;
             case UNKNOWN -> SkipReason.OUTCOME_UNKNOWN;
         };

@@ -2,30 +2,52 @@ package io.incumbent.run.options;
 
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.time.Recurrence;
+import io.incumbent.run.lifecycle.DuplicateRule;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * The options of {@code incumbent run --once}.
  *
- * @param window invocations that begin within this time of each other count as the same run
+ * @param window invocations that begin within this time of each other count as the same run. If it is empty,
+ *     the schedule decides.
  * @param timeout how long the job may run, or empty for no limit
  * @param startDeadline how long the invocation tries to start the job, or empty for the default
  * @param expectEvery how often the job should succeed. Zero removes the recorded value, and empty keeps it.
  * @param stdin whether the job inherits standard input
+ * @param force whether to start the job regardless of the runs that have ended
  */
 public record JobOptions(
-        Duration window,
+        Optional<Duration> window,
         Optional<Duration> timeout,
         Optional<Duration> startDeadline,
         Optional<Recurrence> expectEvery,
-        boolean stdin) {
+        boolean stdin,
+        boolean force) {
 
-    /** Long enough for cron to be late on some hosts, but shorter than the minute or more between two cron runs. */
-    public static final Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
+    /** Returns the rule that the command line selects, or empty if it depends on the group's recorded schedule. */
+    public Optional<DuplicateRule> rule() {
+        if (force) {
+            return Optional.of(new DuplicateRule.Forced());
+        }
+        if (window.isPresent()) {
+            return Optional.of(new DuplicateRule.Window(window.get()));
+        }
+        return removesSchedule() ? Optional.empty() : expectEvery.map(DuplicateRule::of);
+    }
+
+    public boolean removesSchedule() {
+        return expectEvery.equals(Optional.of(new Recurrence.Interval(Duration.ZERO)));
+    }
+
+    /** Returns the time within which invocations count as the same run on all hosts. */
+    public Duration minWindow() {
+        return rule().map(DuplicateRule::window).orElse(DuplicateRule.DEFAULT_WINDOW);
+    }
 
     /** Returns an error if the retention could delete a run while another invocation must still find it. */
     public Optional<String> checkRetention(Duration retention) {
+        var window = minWindow();
         if (window.plus(startDeadline.orElse(Duration.ZERO)).compareTo(retention) <= 0) {
             return Optional.empty();
         }

@@ -16,7 +16,14 @@ public final class JobNotices {
     public static String unknownOutcome(String group, String hostname, Instant startedAt) {
         var invoked = new InvocationTime(startedAt, startedAt);
         var run = new RecordedRun(
-                new Term(1), "instance", hostname, invoked, startedAt, Optional.empty(), RecordedRun.Status.UNKNOWN);
+                new Term(1),
+                "instance",
+                hostname,
+                invoked,
+                startedAt,
+                Optional.empty(),
+                RecordedRun.Status.UNKNOWN,
+                false);
         return JobReport.unknownOutcome(group, run);
     }
 

@@ -37,10 +37,11 @@ class JobRecordTest {
 
     private static JobOptions options(Optional<Duration> expectEvery) {
         return new JobOptions(
-                ofHours(1),
+                Optional.of(ofHours(1)),
                 Optional.empty(),
                 Optional.of(ofHours(10)),
                 expectEvery.map(Recurrence.Interval::new),
+                false,
                 false);
     }
 
@@ -72,7 +73,8 @@ class JobRecordTest {
         var stored = "SELECT concat(expect_every, expect_cron) FROM leadership_jobs";
         register(Optional.of(ofHours(1)));
         var cron = Recurrence.Cron.parse("@daily", "UTC");
-        var job = new JobOptions(ofHours(1), Optional.empty(), Optional.empty(), Optional.of(cron), false);
+        var job = new JobOptions(
+                Optional.of(ofHours(1)), Optional.empty(), Optional.empty(), Optional.of(cron), false, false);
 
         new JobMonitoring(instance.connections(), instance.identity(), job, () -> Duration.ZERO).register();
         register(Optional.empty());

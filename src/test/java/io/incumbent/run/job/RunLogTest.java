@@ -47,7 +47,8 @@ class RunLogTest {
 
     private static RunLog invocation(FencedTestLeadership instance, int hoursAgo, String... command) {
         long createdAt = System.nanoTime();
-        var job = new JobOptions(WINDOW, Optional.empty(), Optional.empty(), Optional.empty(), false);
+        var job =
+                new JobOptions(Optional.of(WINDOW), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
         Supplier<Duration> age = () -> Duration.ofHours(hoursAgo).plusNanos(System.nanoTime() - createdAt);
         return new RunLog(instance, instance.connections(), instance.identity(), job, List.of(command), age);
     }
@@ -71,7 +72,7 @@ class RunLogTest {
 
     @Test
     void skipsQuietlyOnlyForTheSameCommandInTheSameWindow() {
-        runOnFirst(0, new RunResult.Exited(3, false));
+        runOnFirst(0, new RunResult.Exited(0, false));
         second.acquireLeadership();
 
         var duplicate =
@@ -84,8 +85,25 @@ class RunLogTest {
         assertThat(List.of(duplicate.exitCode(), other.exitCode())).containsOnly(75);
         assertThat(first.rows(
                         "SELECT run_outcome || run_exit_code FROM leadership_history WHERE run_ended_at IS NOT NULL"))
-                .containsExactly("exited3");
+                .containsExactly("exited0");
         assertThat(first.rows("SELECT h::text FROM leadership_history h")).noneMatch(row -> row.contains("secret"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false, and failed", "0, true, this host"})
+    void surprisingSkipNamesItsReasonAndForce(int exitCode, boolean sameHost, String reason) {
+        runOnFirst(0, new RunResult.Exited(exitCode, false));
+        if (sameHost) {
+            first.execute("UPDATE leadership_history SET hostname = '%s'"
+                    .formatted(second.identity().hostname()));
+        }
+        second.acquireLeadership();
+
+        var report =
+                skipReport(invocation(second, 0, "backup", "--password=secret").recordRun(Duration.ZERO));
+
+        assertThat(report.routine()).isFalse();
+        assertThat(report.message()).contains(reason, "--force");
     }
 
     /** Both invocations are elected now, so only the age of each process tells them apart. */

@@ -131,7 +131,7 @@ class JobLifecycleTest {
     void invocationThatWaitedForAnOutageLetsThePreviousRunRecordItsResult() {
         var at = Instant.EPOCH;
         var run = new RecordedRun(
-                TERM, "a", "a", new InvocationTime(at, at), at, Optional.empty(), RecordedRun.Status.RUNNING);
+                TERM, "a", "a", new InvocationTime(at, at), at, Optional.empty(), RecordedRun.Status.RUNNING, false);
         var running = new RunsChecked(new RunDecision.Skip(RunDecision.SkipReason.STILL_RUNNING, run));
 
         assertThat(on(new CheckFailed("outage"), running, running)).isEmpty();

@@ -156,7 +156,8 @@ final class JobSimulation {
                 run.invoked(),
                 run.startedAt(),
                 run.commandDigest(),
-                status);
+                status,
+                run.forced());
     }
 
     private void check(boolean condition, String violation) {
@@ -274,7 +275,8 @@ final class JobSimulation {
                 call.add(() -> {
                     var invoked = invocationTime(ageBefore, clock);
                     boolean enforced = fencedBy.isPresent() && bug != Bug.CHECK_IGNORES_THE_START_DEADLINE;
-                    var decision = RunDecision.of(id, invoked, window, DIGEST, readRuns())
+                    var invocation = new JobInvocation(id, id, invoked, DIGEST, Optional.empty());
+                    var decision = RunDecision.of(invocation, new DuplicateRule.Window(window), readRuns())
                             .unlessTooLate(age(), enforced ? startDeadline : Optional.empty());
                     boolean readFailed = !isDatabaseUp() || random.nextInt(8) == 0;
                     call.add(() -> {
@@ -302,7 +304,8 @@ final class JobSimulation {
             if (!isHeld(runTerm.number())) {
                 return failure(fencedBy);
             }
-            var run = new RecordedRun(runTerm, id, id, invoked, databaseTime(now), Optional.of(DIGEST), Status.RUNNING);
+            var run = new RecordedRun(
+                    runTerm, id, id, invoked, databaseTime(now), Optional.of(DIGEST), Status.RUNNING, false);
             if (bug == Bug.RECORD_IS_WRITTEN_AFTER_THE_START) {
                 unwritten = Optional.of(run);
             } else {

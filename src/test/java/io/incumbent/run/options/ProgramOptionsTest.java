@@ -53,7 +53,7 @@ class ProgramOptionsTest {
                         RestartMode.NEVER,
                         false,
                         Optional.of(new JobOptions(
-                                Duration.ofSeconds(30), Optional.empty(), Optional.empty(), Optional.empty(), false)),
+                                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, false)),
                         true,
                         DaemonOptions.DEFAULT));
     }
@@ -67,14 +67,15 @@ class ProgramOptionsTest {
     @Test
     void parsesJobOptions() {
         var options = options("--once --window 2s --timeout=1h --start-deadline 5m --expect-every 1d --stdin"
-                + " --kill-mode=mixed sleep --timeout");
+                + " --force --kill-mode=mixed sleep --timeout");
 
         assertThat(options.job())
                 .contains(new JobOptions(
-                        Duration.ofSeconds(2),
+                        Optional.of(Duration.ofSeconds(2)),
                         Optional.of(Duration.ofHours(1)),
                         Optional.of(Duration.ofMinutes(5)),
                         Optional.of(new Recurrence.Interval(Duration.ofDays(1))),
+                        true,
                         true));
         assertThat(options.killMode()).isEqualTo(KillMode.MIXED);
     }
@@ -88,7 +89,7 @@ class ProgramOptionsTest {
             CRON_TZ=Asia/Tokyo 0,30  2 * * 1-5   | CRON_TZ=Asia/Tokyo 0,30 2 * * 1-5
             """)
     void parsesExpectedSchedule(String value, String text) {
-        var options = TestCli.programOptions("--once", "--expect-every", value, "true");
+        var options = TestCli.programOptions("--once", "--window=1s", "--expect-every", value, "true");
 
         var parsed = switch (options.job().orElseThrow().expectEvery().orElseThrow()) {
             case Recurrence.Interval(var length) -> length.toString();
@@ -137,6 +138,8 @@ class ProgramOptionsTest {
             run --once --readiness-probe={} true | --readiness-probe applies only to a long-running program
             run --restart --            | No command specified. Example: incumbent run -- python3 bot.py
             run --timeout 1h a          | --timeout applies only to a job. Add --once.
+            run --force a               | --force applies only to a job. Add --once.
+            run --once --expect-every 0 a | the job needs --window
             run --once --window 0s a    | '--window': '0s'. Specify a duration from 100
             run --exit-on-failure a     | --exit-on-failure changes what --restart does. Add --restart.
             run --once --exit-on-failure a | --exit-on-failure applies only to a long-running program

@@ -203,8 +203,8 @@ final class SupervisedProgram implements AutoCloseable {
         private static ProgramOptions options(Duration stopTimeout) {
             boolean stdin = "inherit".equals(System.getenv("INPUT"));
             var job = Optional.ofNullable(System.getenv("ONCE"))
-                    .map(_ ->
-                            new JobOptions(Duration.ZERO, Optional.empty(), Optional.empty(), Optional.empty(), stdin));
+                    .map(_ -> new JobOptions(
+                            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), stdin, false));
             var killMode = System.getenv("MIXED") == null ? KillMode.CONTROL_GROUP : KillMode.MIXED;
             return new ProgramOptions(
                     List.of(),

@@ -1,0 +1,162 @@
+package io.incumbent.run.lifecycle;
+
+import io.incumbent.platform.time.Durations;
+import io.incumbent.platform.time.Recurrence;
+import io.incumbent.platform.time.ScheduledTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides which invocations of a job belong to the same run.
+ *
+ * <p>Invocations within the {@linkplain #window window} of each other always do. Beyond it, the rules rely on
+ * {@code --expect-every}, which may be a generous alert threshold instead of the real schedule. They therefore never
+ * skip the host that started the last run, and a time that a pause has made uncertain counts in favor of starting.
+ */
+public sealed interface DuplicateRule {
+
+    /** Long enough for cron to be late on some hosts, but shorter than the minute or more between two cron runs. */
+    Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
+
+    static DuplicateRule of(Recurrence expected) {
+        return switch (expected) {
+            case Recurrence.Interval(var length) -> new Interval(length);
+            case Recurrence.Cron cron -> new Schedule(cron);
+        };
+    }
+
+    default Duration window() {
+        return DEFAULT_WINDOW;
+    }
+
+    /** Returns the time after which all runs are needed for a decision. */
+    default Instant allRunsSince(InvocationTime time) {
+        return time.earliest().minus(window());
+    }
+
+    /** Returns the time after which the last run is needed, even if it precedes {@link #allRunsSince}. */
+    default Instant lastRunSince(InvocationTime time) {
+        return allRunsSince(time);
+    }
+
+    /**
+     * Returns the run that the invocation belongs to.
+     *
+     * @param runs the runs that were not forced, newest first
+     */
+    default Optional<RecordedRun> findRun(JobInvocation invocation, List<RecordedRun> runs) {
+        return runs.stream()
+                .filter(run -> invocation.time().isWithin(window(), run.invoked()))
+                .findFirst()
+                .or(() -> findBeyondWindow(invocation, runs));
+    }
+
+    default Optional<RecordedRun> findBeyondWindow(JobInvocation invocation, List<RecordedRun> runs) {
+        return Optional.empty();
+    }
+
+    /** Returns whether a person rather than a scheduler has probably started the invocation or its run. */
+    default boolean isOffSchedule(InvocationTime time, RecordedRun run) {
+        return false;
+    }
+
+    /** The rule of {@code --window}. */
+    record Window(Duration window) implements DuplicateRule {}
+
+    /** The rule of {@code --force}. */
+    record Forced() implements DuplicateRule {
+
+        @Override
+        public Optional<RecordedRun> findRun(JobInvocation invocation, List<RecordedRun> runs) {
+            return Optional.empty();
+        }
+    }
+
+    /** The rule for a duration. Each host is skipped once per run, so a more frequent job continues to run. */
+    record Interval(Duration length) implements DuplicateRule {
+
+        private static final Duration MAX_DISTANCE = Duration.ofMinutes(10);
+
+        /** A pod has a new name for every run. This still covers systemd timers, which differ by up to a minute. */
+        private static final Duration MAX_DISTANCE_OF_NEW_HOST = Duration.ofSeconds(90);
+
+        @Override
+        public Duration window() {
+            return Durations.min(DEFAULT_WINDOW, length.dividedBy(2));
+        }
+
+        @Override
+        public Instant allRunsSince(InvocationTime time) {
+            return time.earliest().minus(Durations.min(length.dividedBy(2), MAX_DISTANCE));
+        }
+
+        @Override
+        public Optional<RecordedRun> findBeyondWindow(JobInvocation invocation, List<RecordedRun> runs) {
+            boolean knownHost =
+                    invocation.lastRunOfHost().isPresent() || runs.stream().anyMatch(invocation::isOnHostOf);
+            var limit = Durations.min(length.dividedBy(2), knownHost ? MAX_DISTANCE : MAX_DISTANCE_OF_NEW_HOST);
+            var candidates = neighbors(invocation.time(), runs)
+                    .filter(run -> invocation.time().maxDistance(run.invoked()).compareTo(limit) <= 0)
+                    .toList();
+            return candidates.stream().anyMatch(invocation::hostHasHandled)
+                    ? Optional.empty()
+                    : candidates.stream().findFirst();
+        }
+
+        /** Returns the preceding run, and the following one, which exists if an outage delayed the invocation. */
+        private static Stream<RecordedRun> neighbors(InvocationTime time, List<RecordedRun> runs) {
+            var order = Comparator.comparing((RecordedRun run) -> run.invoked().latest());
+            var before = runs.stream().filter(run -> run.invoked().latest().isBefore(time.latest()));
+            var after = runs.stream().filter(run -> run.invoked().latest().isAfter(time.latest()));
+            return Stream.concat(before.max(order).stream(), after.min(order).stream());
+        }
+    }
+
+    /** The rule for a cron expression. An invocation is skipped if its scheduled time has a run. */
+    record Schedule(Recurrence.Cron cron) implements DuplicateRule {
+
+        /** If scheduled times are this close, a late host cannot be told from an early one. */
+        private static final Duration AMBIGUOUS_GAP = Duration.ofMinutes(1);
+
+        /** Hosts may spread their starts over a tenth of the time between runs, or over this time if it is longer. */
+        private static final Duration USUAL_SPREAD = Duration.ofMinutes(10);
+
+        @Override
+        public Instant lastRunSince(InvocationTime time) {
+            return scheduledTime(time).coversFrom();
+        }
+
+        @Override
+        public Optional<RecordedRun> findBeyondWindow(JobInvocation invocation, List<RecordedRun> runs) {
+            var scheduled = scheduledTime(invocation.time());
+            if (runs.isEmpty()
+                    || invocation.isOnHostOf(runs.getFirst())
+                    || scheduled.shorterGap().compareTo(AMBIGUOUS_GAP) <= 0
+                    || !invocation.time().isCoveredBy(scheduled)) {
+                return Optional.empty();
+            }
+            return runs.stream()
+                    .filter(run -> run.invoked().isCoveredBy(scheduled))
+                    .findFirst();
+        }
+
+        @Override
+        public boolean isOffSchedule(InvocationTime time, RecordedRun run) {
+            if (time.isWithin(window(), run.invoked())) {
+                return false;
+            }
+            var scheduled = scheduledTime(time);
+            var spread = Durations.max(USUAL_SPREAD, scheduled.shorterGap().dividedBy(10));
+            boolean runWasEarly = run.invoked().latest().isBefore(scheduled.at().minus(window()));
+            return runWasEarly || time.maxDistance(run.invoked()).compareTo(spread) > 0;
+        }
+
+        private ScheduledTime scheduledTime(InvocationTime time) {
+            return ScheduledTime.covering(time.latest(), cron);
+        }
+    }
+}
