@@ -84,7 +84,7 @@
     <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-hibernate-orm</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
@@ -109,18 +109,6 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <!-- Each framework module compiles this code against its own version of Hibernate. -->
-            <id>hibernate</id>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../client/src/main/hibernate</source>
-              </sources>
-            </configuration>
-          </execution>
           <execution>
             <!-- Both framework modules run these tests. -->
             <id>scenarios</id>

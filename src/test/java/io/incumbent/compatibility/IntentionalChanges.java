@@ -1,6 +1,7 @@
 package io.incumbent.compatibility;
 
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The released entries that no longer apply. They stay in the baseline, and are excluded from the comparison. Each one
@@ -12,9 +13,13 @@ final class IntentionalChanges {
             // The window dropped the second "on" of "on", "off" and "on". Only retries of failed requests now match.
             "incumbent.signals.body-window=5m");
 
+    /** The hooks with which the framework modules rolled back failed work alone. It now fails the whole transaction. */
+    private static final Pattern PARTIAL_ROLLBACK =
+            Pattern.compile("io\\.incumbent\\.client\\.(Checkpoint|SurroundingTransaction)\\b.*");
+
     private IntentionalChanges() {}
 
     static boolean includes(String entry) {
-        return ENTRIES.contains(entry);
+        return ENTRIES.contains(entry) || PARTIAL_ROLLBACK.matcher(entry).matches();
     }
 }

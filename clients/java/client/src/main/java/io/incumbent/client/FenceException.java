@@ -3,8 +3,8 @@ package io.incumbent.client;
 import java.sql.SQLException;
 
 /**
- * A framework's transaction was rolled back at its commit, because it did not pass the fence, or because failed
- * work could not be rolled back on its own. If the term has ended, the cause is a {@link StaleTermException}.
+ * A framework's transaction was rolled back at its commit, because it did not pass the fence, or because work
+ * that had joined it failed. If the term has ended, the cause is a {@link StaleTermException}.
  */
 public final class FenceException extends RuntimeException {
 

@@ -2,6 +2,7 @@ package io.incumbent.client;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.Optional;
 import javax.sql.DataSource;
 
@@ -10,6 +11,8 @@ import javax.sql.DataSource;
  * the same data source. This class is for framework modules.
  */
 public record FencedWork(Fence fence, DataSource dataSource) {
+
+    private static final String ROLLBACK_STATE = "40000";
 
     /** Returns the innermost call on this thread. */
     public static Optional<FencedWork> current() {
@@ -21,19 +24,44 @@ public record FencedWork(Fence fence, DataSource dataSource) {
     }
 
     /**
-     * Runs the work within a transaction that commits later, and then checks the term. A failure rolls back only the
-     * work if that is possible, and otherwise the whole transaction. The caller must also fence the commit.
+     * Runs the work within a transaction that commits later, and then checks the term. Any failure aborts the whole
+     * transaction, because a partial rollback would not restore the application's objects. The caller must also fence
+     * the commit.
      */
     public <T> T join(SurroundingTransaction transaction, SqlWork<T> work, Connection connection) throws SQLException {
-        var start = WorkSavepoint.set(transaction, connection);
+        requireNotAborted(transaction);
         try {
-            T result = run(work, start.connectionForWork());
+            T result = run(work, connection);
+            requireNotAborted(transaction); // The work may have caught the failure of nested work.
             fence.probe(connection);
-            start.release();
             return result;
         } catch (Throwable failure) {
-            start.undo(failure);
+            if (transaction.abortReason().isEmpty()) {
+                abort(transaction, failure);
+            }
             throw failure;
         }
+    }
+
+    private static void requireNotAborted(SurroundingTransaction transaction) throws SQLException {
+        var reason = transaction.abortReason();
+        if (reason.isPresent()) {
+            // This is a new exception, because some loggers cannot print one that suppresses itself.
+            throw reason.get() instanceof StaleTermException stale
+                    ? new StaleTermException(stale)
+                    : new SQLTransactionRollbackException(reason.get().getMessage(), ROLLBACK_STATE, reason.get());
+        }
+    }
+
+    private static void abort(SurroundingTransaction transaction, Throwable failure) {
+        if (failure instanceof StaleTermException stale) {
+            transaction.abort(stale);
+            return;
+        }
+        var message = "The transaction cannot commit, because work that joined it in Term.fenced has failed (" + failure
+                + "). To keep the other items, use one transaction per item: call Term.fenced outside any transaction.";
+        // After an SQL error, the application's next statement or a flush can fail before the commit reports this.
+        failure.addSuppressed(new SQLTransactionRollbackException(message, ROLLBACK_STATE));
+        transaction.abort(new SQLTransactionRollbackException(message, ROLLBACK_STATE, failure));
     }
 }

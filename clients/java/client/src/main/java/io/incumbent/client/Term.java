@@ -108,8 +108,7 @@ public final class Term {
      * <p>With the Spring Boot or Quarkus module, the transaction is the framework's own. If one is already in progress,
      * the work joins it, so <b>returning does not mean that the work has committed</b>. The term is checked before this
      * method returns, and again at the commit, which a stale term fails with a {@link FenceException}. An exception
-     * that the caller catches rolls back only the work, if that is known to leave no event, entity or other state
-     * behind. Otherwise, the whole transaction fails, so prefer one transaction per item.
+     * from the work fails the whole transaction, even if the caller catches it, so use one transaction per item.
      *
      * @throws StaleTermException if the term has ended, in which case the work was rolled back
      */

@@ -16,11 +16,7 @@
  * <p>The framework modules only find the methods, deliver the events and hook into the transaction manager. Their
  * integrations with transactions, health checks and metrics are optional dependencies.
  *
- * <p>Work that joins a transaction runs within a {@code WorkSavepoint}. A savepoint does not restore the framework's
- * state, so a failure aborts the whole transaction unless a {@code Checkpoint} shows that the work has left nothing
- * behind. Each module accepts only the resources and callbacks that it knows. Both modules compile this module's
- * {@code src/main/hibernate}, which compares the entities with copies, and run the tests in its {@code src/scenarios}.
- * The Quarkus module reads private fields of Narayana to list the participants. It also wraps each pool's JTA
- * integration, so that the work can use a second data source.
+ * <p>Work that joins a transaction and fails aborts that {@code SurroundingTransaction}. Both modules run the tests in
+ * this module's {@code src/scenarios}.
  */
 package io.incumbent.client;

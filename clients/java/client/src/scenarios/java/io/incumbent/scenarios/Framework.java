@@ -3,7 +3,6 @@ package io.incumbent.scenarios;
 import io.incumbent.client.SqlWork;
 import jakarta.persistence.EntityManager;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 
@@ -26,7 +25,4 @@ public interface Framework {
     <T> T fenced(SqlWork<T> work) throws SQLException;
 
     void publish(Payment payment);
-
-    /** Returns a list that a library has attached to the transaction, and whose writes it runs before the commit. */
-    List<Runnable> deferredWrites();
 }

@@ -1,11 +1,8 @@
 package io.incumbent.quarkus;
 
-import io.incumbent.client.Checkpoint;
-import io.incumbent.client.Checkpoint.Leftover;
 import io.incumbent.client.FenceException;
 import io.incumbent.client.StaleTermException;
 import io.incumbent.client.SurroundingTransaction;
-import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Singleton;
 import jakarta.transaction.Status;
 import jakarta.transaction.TransactionSynchronizationRegistry;
@@ -18,29 +15,19 @@ import java.util.concurrent.Callable;
 @RequiresClass("io.quarkus.agroal.DataSource")
 class CurrentTransaction implements SurroundingTransaction {
 
-    private record WorkFailure(Throwable cause) implements TransactionParticipants.Internal {}
+    private record WorkFailure(Throwable cause) {}
 
     /** @param markedByWork whether the failed work has marked the transaction as rollback-only */
-    private record Abort(SQLException reason, boolean markedByWork) implements TransactionParticipants.Internal {}
+    private record Abort(SQLException reason, boolean markedByWork) {}
 
     private final TransactionSynchronizationRegistry registry;
-    private final Instance<PersistenceContexts> contexts;
 
-    CurrentTransaction(TransactionSynchronizationRegistry registry, Instance<PersistenceContexts> contexts) {
+    CurrentTransaction(TransactionSynchronizationRegistry registry) {
         this.registry = registry;
-        this.contexts = contexts;
     }
 
     boolean isActive() {
         return registry.getTransactionStatus() == Status.STATUS_ACTIVE;
-    }
-
-    @Override
-    public Checkpoint checkpoint() {
-        var participants = TransactionParticipants.checkpoint(contexts.stream().findFirst());
-        return () -> isActive()
-                ? participants.findLeftover()
-                : Optional.of(Leftover.of("it marked the transaction as rollback-only"));
     }
 
     /**
@@ -49,7 +36,9 @@ class CurrentTransaction implements SurroundingTransaction {
      */
     @Override
     public void abort(SQLException reason) {
-        registry.putResource(Abort.class, new Abort(reason, !isActive()));
+        if (isOpen()) { // Otherwise, it has timed out.
+            registry.putResource(Abort.class, new Abort(reason, !isActive()));
+        }
     }
 
     @Override
@@ -57,10 +46,10 @@ class CurrentTransaction implements SurroundingTransaction {
         return findAbort().map(Abort::reason);
     }
 
-    void requireNotAborted() throws SQLException {
+    void failIfAborted() {
         var reason = abortReason();
         if (reason.isPresent()) {
-            throw reason.get();
+            throw new FenceException(reason.get());
         }
     }
 
@@ -72,20 +61,6 @@ class CurrentTransaction implements SurroundingTransaction {
         return isOpen() ? Optional.ofNullable((Abort) registry.getResource(Abort.class)) : Optional.empty();
     }
 
-    @Override
-    public void preventCommit(Throwable failure) {
-        if (isActive() && failure instanceof StaleTermException stale) {
-            LastBeforeCommit.register(registry, () -> {
-                throw new FenceException(stale);
-            });
-        } else if (isOpen() && findAbort().isEmpty()) {
-            abort(new SQLException(
-                    "Failed work in Term.fenced could not be rolled back to its savepoint."
-                            + " To keep the other items, use one transaction per item.",
-                    failure));
-        }
-    }
-
     void onWorkFailed(Throwable failure) {
         if (isActive()) {
             registry.putResource(WorkFailure.class, new WorkFailure(failure));
@@ -94,19 +69,18 @@ class CurrentTransaction implements SurroundingTransaction {
 
     /**
      * Runs the method that has begun the transaction, and rolls back if it throws after fenced work has failed. After a
-     * checked exception, such as an SQLException, JTA would otherwise commit the transaction without that work.
+     * checked exception, such as an SQLException, JTA would otherwise try to commit.
      */
     Object runOwner(Callable<Object> method) throws Exception {
         Object result;
         try {
             result = method.call();
         } catch (Exception e) {
-            if (isActive() && registry.getResource(WorkFailure.class) instanceof WorkFailure failure) {
-                if (failure.cause() instanceof StaleTermException stale) {
-                    preventCommit(stale);
-                } else {
-                    registry.setRollbackOnly();
-                }
+            // After a stale term, the commit must fail with a FenceException, as it does if the term ends later.
+            if (isActive()
+                    && registry.getResource(WorkFailure.class) instanceof WorkFailure failure
+                    && !(failure.cause() instanceof StaleTermException)) {
+                registry.setRollbackOnly();
             }
             throw e;
         }
@@ -117,13 +91,5 @@ class CurrentTransaction implements SurroundingTransaction {
             throw new FenceException(abort.get().reason());
         }
         return result;
-    }
-
-    /** Runs a method that joins the transaction. Within fenced work, its writes to another data source stay atomic. */
-    Object runParticipant(Callable<Object> method) throws Exception {
-        var others = OtherDataSources.current(registry);
-        return others.isPresent()
-                ? others.get().with(OtherDataSources.Mode.SEPARATE_TRANSACTION, method::call)
-                : method.call();
     }
 }

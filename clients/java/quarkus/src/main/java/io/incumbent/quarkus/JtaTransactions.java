@@ -13,23 +13,20 @@ import io.incumbent.client.SqlWork;
 import io.incumbent.client.StaleTermException;
 import io.incumbent.client.Transactions;
 import io.incumbent.client.UnmanagedDataSources;
-import io.incumbent.quarkus.OtherDataSources.Mode;
 import io.quarkus.arc.InjectableInstance;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.narayana.jta.QuarkusTransactionException;
-import io.quarkus.runtime.StartupEvent;
-import jakarta.annotation.Priority;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Any;
 import jakarta.inject.Singleton;
-import jakarta.interceptor.Interceptor;
 import jakarta.transaction.Status;
 import jakarta.transaction.TransactionScoped;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -43,7 +40,7 @@ class JtaTransactions implements Transactions {
     private static final Duration NO_TIMEOUT = Duration.ofDays(20);
 
     /** @param dataSource the data source to fence if the transaction has used it, or empty for all that it has used */
-    private record Check(Fence fence, Optional<DataSource> dataSource) implements TransactionParticipants.Internal {}
+    private record Check(Fence fence, Optional<DataSource> dataSource) {}
 
     private final TransactionSynchronizationRegistry registry;
     private final InjectableInstance<AgroalDataSource> dataSources;
@@ -57,10 +54,6 @@ class JtaTransactions implements Transactions {
         this.registry = registry;
         this.dataSources = dataSources;
         this.current = current;
-    }
-
-    void onStart(@Observes @Priority(Interceptor.Priority.LIBRARY_BEFORE) StartupEvent event) {
-        dataSources.listActive().forEach(dataSource -> PoolIntegration.install(dataSource, registry));
     }
 
     void onBegin(@Observes @Initialized(TransactionScoped.class) Object transaction) {
@@ -83,12 +76,7 @@ class JtaTransactions implements Transactions {
 
     @Override
     public <T> T runFenced(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
-        var pool = integrationOf(dataSource);
-        boolean joins = current.isActive()
-                && pool instanceof NarayanaTransactionIntegration
-                && OtherDataSources.current(registry)
-                        .filter(it -> it.includes(pool))
-                        .isEmpty();
+        boolean joins = current.isActive() && integrationOf(dataSource) instanceof NarayanaTransactionIntegration;
         try {
             return joins ? join(dataSource, fence, work) : runSeparately(dataSource, fence, work);
         } catch (Throwable failure) {
@@ -96,13 +84,14 @@ class JtaTransactions implements Transactions {
             if (!joins && failure instanceof StaleTermException && current.isActive()) {
                 registry.setRollbackOnly(); // Its commit does not check this fence.
             }
+            Enlistment.explainIfRejected(failure);
             throw failure;
         }
     }
 
     private <T> T join(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
         var call = new FencedWork(fence, dataSource);
-        return enlist(call, Mode.ENLIST, connection -> call.join(current, work, connection));
+        return enlist(call, connection -> call.join(current, work, connection));
     }
 
     private <T> T runSeparately(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
@@ -114,7 +103,7 @@ class JtaTransactions implements Transactions {
             return Transactions.plainJdbc().runFenced(dataSource, fence, work);
         }
         return switch (registry.getTransactionStatus()) {
-            case Status.STATUS_NO_TRANSACTION, Status.STATUS_COMMITTED, Status.STATUS_ACTIVE ->
+            case Status.STATUS_NO_TRANSACTION, Status.STATUS_COMMITTED ->
                 begin(new FencedWork(fence, dataSource), work);
             default ->
                 throw new SQLException("The surrounding transaction has failed or timed out, so fenced"
@@ -135,18 +124,16 @@ class JtaTransactions implements Transactions {
         try {
             return QuarkusTransaction.requiringNew()
                     .timeout(Math.toIntExact(NO_TIMEOUT.toSeconds()))
-                    .call(() -> enlist(call, Mode.SEPARATE_TRANSACTION, onDriverConnection));
+                    .call(() -> enlist(call, onDriverConnection));
         } catch (QuarkusTransactionException e) {
             throw Transactions.unwrap(e);
         }
     }
 
-    /** @param afterWork applies to the rest of the transaction, including Hibernate's flush */
-    private <T> T enlist(FencedWork call, Mode afterWork, SqlWork<T> work) throws SQLException {
-        var others = OtherDataSources.attach(registry, integrationOf(call.dataSource()), afterWork);
+    private <T> T enlist(FencedWork call, SqlWork<T> work) throws SQLException {
         register(new Check(call.fence(), Optional.of(call.dataSource())));
         try (var connection = call.dataSource().getConnection()) {
-            return others.with(Mode.AUTOCOMMIT, () -> work.run(connection));
+            return work.run(connection);
         }
     }
 
@@ -158,20 +145,31 @@ class JtaTransactions implements Transactions {
     }
 
     private void run(Check check) {
+        current.failIfAborted();
         try {
-            current.requireNotAborted();
-            OtherDataSources.commit(registry);
-            for (var dataSource :
-                    check.dataSource().map(List::of).orElseGet(() -> List.copyOf(dataSources.listActive()))) {
-                if (integrationOf(dataSource).getTransactionAware() != null) {
-                    try (var connection = dataSource.getConnection()) {
-                        check.fence().check(connection);
-                    }
+            var all = List.<DataSource>copyOf(dataSources.listActive());
+            var toFence = enlistedOf(check.dataSource().map(List::of).orElse(all));
+            if (toFence.isEmpty() && enlistedOf(all).isEmpty()) {
+                Enlistment.requireNoConnection();
+            }
+            for (var dataSource : toFence) {
+                try (var connection = dataSource.getConnection()) {
+                    check.fence().check(connection);
                 }
             }
         } catch (SQLException e) {
             throw new FenceException(e);
         }
+    }
+
+    private static List<DataSource> enlistedOf(List<DataSource> candidates) throws SQLException {
+        var enlisted = new ArrayList<DataSource>();
+        for (var dataSource : candidates) {
+            if (integrationOf(dataSource).getTransactionAware() != null) {
+                enlisted.add(dataSource);
+            }
+        }
+        return enlisted;
     }
 
     private static TransactionIntegration integrationOf(DataSource dataSource) {

@@ -5,7 +5,7 @@ import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 
 /** A step that runs immediately before a JTA transaction commits. If it throws, the transaction rolls back. */
-final class LastBeforeCommit implements Synchronization, TransactionParticipants.Internal {
+final class LastBeforeCommit implements Synchronization {
 
     private final Runnable step;
 

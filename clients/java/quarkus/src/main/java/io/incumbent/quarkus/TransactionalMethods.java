@@ -47,7 +47,7 @@ final class TransactionalMethods {
         @AroundInvoke
         Object intercept(InvocationContext invocation) throws Exception {
             return Boolean.TRUE.equals(invocation.getContextData().get(JOINS))
-                    ? transaction.runParticipant(invocation::proceed)
+                    ? invocation.proceed()
                     : transaction.runOwner(invocation::proceed);
         }
     }

@@ -1,10 +1,6 @@
 package io.incumbent.quarkus;
 
-import static io.incumbent.client.testing.RealInstance.takeInvoices;
-import static io.incumbent.client.testing.Sql.insert;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.incumbent.client.SqlWork;
 import io.incumbent.client.testing.ClientLog;
@@ -19,20 +15,13 @@ import jakarta.enterprise.event.TransactionPhase;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
-import jakarta.transaction.Synchronization;
-import jakarta.transaction.TransactionScoped;
-import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @QuarkusTest
 @Timeout(300)
@@ -45,25 +34,6 @@ class JoinedWorkTest extends JoinedWorkScenarios {
         }
     }
 
-    @TransactionScoped
-    static class Outbox {
-        private int size;
-
-        int add() {
-            return ++size;
-        }
-    }
-
-    private record DeferredWrites(List<Runnable> writes) implements Synchronization {
-        @Override
-        public void beforeCompletion() {
-            writes.forEach(Runnable::run);
-        }
-
-        @Override
-        public void afterCompletion(int status) {}
-    }
-
     @Inject
     Program program;
 
@@ -71,45 +41,10 @@ class JoinedWorkTest extends JoinedWorkScenarios {
     DataSource dataSource;
 
     @Inject
-    @io.quarkus.agroal.DataSource("second")
-    DataSource second;
-
-    @Inject
     EntityManager entities;
 
     @Inject
     Event<Payment> payments;
-
-    @Inject
-    TransactionSynchronizationRegistry registry;
-
-    @Inject
-    Outbox outbox;
-
-    @ParameterizedTest
-    @ValueSource(strings = {"interposed callback", "scoped bean", "own session", "second transaction"})
-    void earlierParticipantThatCannotBeInspectedPreventsRecovery(String participant) throws SQLException {
-        assertThatThrownBy(() -> transaction(() -> {
-                    fenced(connection -> {
-                        switch (participant) {
-                            case "interposed callback" ->
-                                registry.registerInterposedSynchronization(new DeferredWrites(List.of()));
-                            case "scoped bean" -> outbox.add();
-                            case "own session" ->
-                                entities.getEntityManagerFactory()
-                                        .createEntityManager()
-                                        .close();
-                            default ->
-                                assertThat(catchThrowable(() -> transaction(() -> insert(second, "b"))))
-                                        .isNull();
-                        }
-                        return insert(connection, "a");
-                    });
-                    return failAfter(connection -> 0);
-                }))
-                .hasMessageContaining(ADVICE);
-        assertThat(takeInvoices(dataSource)).isEmpty();
-    }
 
     @Test
     void applicationCanRollBackWithoutAnException() throws Exception {
@@ -120,12 +55,6 @@ class JoinedWorkTest extends JoinedWorkScenarios {
             return failure;
         });
         assertThat(paid).isFalse();
-    }
-
-    @Test
-    void workCanUseASecondDataSource() throws Exception {
-        program.transaction(() -> fenced(dataSource, connection -> insert(connection, "a") + insert(second, "b")));
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
@@ -151,17 +80,6 @@ class JoinedWorkTest extends JoinedWorkScenarios {
     @Override
     public void publish(Payment payment) {
         payments.fire(payment);
-    }
-
-    @Override
-    public List<Runnable> deferredWrites() {
-        if (registry.getResource(DeferredWrites.class) instanceof DeferredWrites attached) {
-            return attached.writes();
-        }
-        var deferred = new DeferredWrites(new ArrayList<>());
-        registry.putResource(DeferredWrites.class, deferred);
-        registry.registerInterposedSynchronization(deferred);
-        return deferred.writes();
     }
 
     @Override

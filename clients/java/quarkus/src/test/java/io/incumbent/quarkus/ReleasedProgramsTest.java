@@ -8,15 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.client.SqlWork;
-import io.incumbent.client.StaleTermException;
 import io.incumbent.client.Term;
 import io.incumbent.client.testing.RealInstance;
+import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.transaction.Transactional;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -75,54 +76,49 @@ class ReleasedProgramsTest {
     }
 
     @Test
-    void secondDataSourceIsIndependentOfTheWork() throws SQLException {
-        assertThatThrownBy(() -> fenced(dataSource, connection -> {
-                    insert(connection, "undone");
-                    insert(second, "autocommit");
-                    try (var other = second.getConnection()) {
-                        other.setAutoCommit(false);
-                        insert(other, "manual");
-                        other.commit();
-                    }
-                    fenced(second, other -> insert(other, "fenced"));
-                    throw new SQLException("bad item");
-                }))
-                .hasMessage("bad item");
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("autocommit", "manual", "fenced");
-    }
-
-    @Test
-    void transactionalMethodOnASecondDataSourceIsAtomic() throws SQLException {
-        inOuterWork(() -> program.transaction(() -> insert(second, "a") + insert(second, "b")));
-        assertThatThrownBy(() -> inOuterWork(() -> program.transaction(() -> {
-                    insert(second, "undone");
-                    throw new IllegalStateException("bad item");
-                })))
-                .hasRootCauseMessage("bad item");
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
-    }
-
-    @Test
-    void workCanUseAndCloseAnOlderConnection() throws SQLException {
-        var older = dataSource.getConnection();
-        assertThatThrownBy(() -> fenced(dataSource, connection -> {
-                    try (older) {
-                        insert(connection, query(older, "SELECT 'item'"));
-                    }
-                    return query(connection, SUPERSEDE_TERM + " RETURNING term");
-                }))
-                .isInstanceOf(StaleTermException.class);
+    void errorForASecondDataSourceNamesTheRemedy() throws SQLException {
+        List<SqlWork<String>> uses =
+                List.of(connection -> insert(second, "b"), connection -> fenced(second, other -> insert(other, "b")));
+        for (var use : uses) {
+            SqlWork<String> work = connection -> insert(connection, "a") + use.run(connection);
+            assertThatThrownBy(() -> fenced(dataSource, work))
+                    .hasMessageContainingAll("second data source", "QuarkusTransaction.suspendingExisting()");
+            assertThatThrownBy(() -> program.transaction(() -> fenced(dataSource, work)))
+                    .hasMessageContainingAll("second data source", "QuarkusTransaction.suspendingExisting()");
+        }
         assertThat(takeInvoices(dataSource)).isEmpty();
     }
 
     @Test
-    void failedNestedWorkDoesNotDiscardTheOuterWork() throws SQLException {
-        fenced(dataSource, outer -> {
-            assertThatThrownBy(() -> fenced(dataSource, inner -> query(inner, "SELECT 1 / 0")))
-                    .hasMessageContaining("division by zero");
-            return insert(outer, "item");
-        });
-        assertThat(takeInvoices(dataSource)).containsExactly("item");
+    void secondDataSourceIsIndependentOfTheWorkOutsideItsTransaction() throws SQLException {
+        assertThatThrownBy(() -> fenced(dataSource, connection -> {
+                    insert(connection, "undone");
+                    QuarkusTransaction.suspendingExisting().call(() -> insert(second, "autocommit"));
+                    QuarkusTransaction.requiringNew().call(() -> insert(second, "transaction"));
+                    QuarkusTransaction.suspendingExisting().call(() -> fenced(second, it -> insert(it, "fenced")));
+                    throw new SQLException("bad item");
+                }))
+                .hasMessage("bad item");
+        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("autocommit", "transaction", "fenced");
+    }
+
+    @Test
+    void errorForAnOlderConnectionNamesTheRemedy() throws SQLException {
+        try (var older = dataSource.getConnection()) {
+            assertThatThrownBy(() -> fenced(dataSource, connection -> query(older, "SELECT 1")))
+                    .hasMessageContaining("acquired before it began");
+        }
+    }
+
+    @Test
+    void closingAnOlderConnectionDoesNotBypassTheFence() throws SQLException {
+        var older = dataSource.getConnection();
+        assertThatThrownBy(() -> fenced(dataSource, connection -> {
+                    older.close();
+                    return insert(connection, "item") + query(connection, SUPERSEDE_TERM + " RETURNING term");
+                }))
+                .hasMessageContaining("acquired before it began");
+        assertThat(takeInvoices(dataSource)).isEmpty();
     }
 
     @Test

@@ -14,7 +14,7 @@ final class CommitVeto implements TransactionSynchronization {
     private final SQLException reason;
     private boolean triggered;
 
-    CommitVeto(SQLException reason) {
+    private CommitVeto(SQLException reason) {
         this.reason = reason;
     }
 

@@ -11,9 +11,9 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
- * Rolls a transaction back if fenced work in it has failed and its {@code @Transactional} method then throws. After a
- * checked exception, such as an SQLException, Spring would otherwise commit the transaction without that work. If
- * the method returns although its transaction is rollback-only, this reports the failed work as the cause.
+ * Selects the exception of a {@code @Transactional} method in whose transaction fenced work has failed. If the method
+ * throws, it rolls back with that exception, although Spring would try to commit after a checked one. If it returns
+ * although its transaction is rollback-only, the failed work is reported as the cause.
  */
 final class FailedWorkPostProcessor implements SmartInstantiationAwareBeanPostProcessor {
 

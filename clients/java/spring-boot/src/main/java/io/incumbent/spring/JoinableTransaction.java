@@ -2,17 +2,10 @@ package io.incumbent.spring;
 
 import io.incumbent.client.Fence;
 import io.incumbent.client.SurroundingTransaction;
-import java.sql.Connection;
-import java.sql.Savepoint;
 
 /** A Spring transaction that fenced work can join, whether or not its manager is a bean. */
 interface JoinableTransaction extends SurroundingTransaction {
 
     /** Makes the commit check the fence. */
     void add(Fence fence);
-
-    @Override
-    default Connection connectionForWork(Connection connection, Savepoint start, Rollback rollback) {
-        return JoinedConnection.wrap(connection, rollback);
-    }
 }

@@ -1,6 +1,5 @@
 package io.incumbent.spring;
 
-import io.incumbent.client.Checkpoint;
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
 import io.incumbent.client.StaleTermException;
@@ -25,9 +24,7 @@ final class OpenTransaction implements JoinableTransaction {
     private final TransactionStatus status;
     private final Optional<ConnectionHolder> connection;
     private final Set<Fence> fences = new HashSet<>();
-    private Optional<SQLException> rejection = Optional.empty();
-    private Optional<Throwable> workFailure = Optional.empty();
-    private Optional<TransactionParticipants> participants = Optional.empty();
+    private Optional<SQLException> staleTerm = Optional.empty();
     private Optional<CommitVeto> veto = Optional.empty();
     private boolean completing;
 
@@ -83,12 +80,20 @@ final class OpenTransaction implements JoinableTransaction {
     }
 
     @Override
-    public void preventCommit(Throwable failure) {
-        if (failure instanceof StaleTermException stale) {
-            rejection = Optional.of(stale);
+    public void abort(SQLException reason) {
+        if (reason instanceof StaleTermException) {
+            staleTerm = Optional.of(reason);
             return;
         }
-        // Unlike a mark on the transaction's own status, a participant's mark makes the commit throw.
+        veto = Optional.of(CommitVeto.register(reason));
+        // A JDBC manager would skip the veto of a marked transaction, and report no reason.
+        if (!(manager.delegate() instanceof DataSourceTransactionManager)) {
+            markAsParticipant();
+        }
+    }
+
+    /** Unlike a mark on the transaction's own status, a participant's mark makes the commit throw. */
+    private void markAsParticipant() {
         var participant = manager.delegate()
                 .getTransaction(new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY));
         participant.setRollbackOnly();
@@ -96,42 +101,15 @@ final class OpenTransaction implements JoinableTransaction {
     }
 
     @Override
-    public Checkpoint checkpoint() {
-        if (participants.isEmpty()) {
-            participants = connection.map(TransactionParticipants::new);
-        }
-        return participants.orElseThrow().checkpoint();
-    }
-
-    @Override
-    public void abort(SQLException reason) {
-        veto = Optional.of(CommitVeto.register(reason));
-        // A JDBC manager would skip the veto of a marked transaction, and report no reason.
-        if (!(manager.delegate() instanceof DataSourceTransactionManager)) {
-            preventCommit(reason);
-        }
-    }
-
-    @Override
     public Optional<SQLException> abortReason() {
-        return veto.map(CommitVeto::reason);
+        return veto.map(CommitVeto::reason).or(() -> staleTerm);
     }
 
     /** Called when the method that began this transaction returns. A JDBC manager would not report the reason. */
     void explainIfMarked() {
-        reasonForMark().ifPresent(OpenTransaction::reportRollback);
-    }
-
-    /** The mark is read only at the end, because the rollback of a nested transaction resets it. */
-    private Optional<SQLException> reasonForMark() {
-        return workFailure
-                .filter(failure -> rejection.isEmpty() && isMarkedByParticipant())
-                .map(failure -> abortReason()
-                        .orElseGet(() -> new SQLException(
-                                "The transaction cannot commit: work in Term.fenced failed, and the transaction was"
-                                        + " marked as rollback-only. To keep the other items,"
-                                        + " use one transaction per item.",
-                                failure)));
+        if (isMarkedByParticipant()) {
+            veto.map(CommitVeto::reason).ifPresent(OpenTransaction::reportRollback);
+        }
     }
 
     private boolean isMarkedByParticipant() {
@@ -149,29 +127,20 @@ final class OpenTransaction implements JoinableTransaction {
         veto.filter(CommitVeto::wasTriggered).map(CommitVeto::reason).ifPresent(OpenTransaction::reportRollback);
     }
 
-    void onWorkFailed(Throwable failure) {
-        workFailure = Optional.of(failure);
-    }
-
-    /** Called when the method that began this transaction throws. */
+    /** Called when the method that began this transaction throws, so that the veto does not replace its exception. */
     void rollBackIfWorkFailed() {
-        workFailure.ifPresent(failure -> {
-            if (failure instanceof StaleTermException) {
-                preventCommit(failure);
-            } else {
-                status.setRollbackOnly();
-            }
-        });
+        if (veto.isPresent()) {
+            status.setRollbackOnly();
+        }
     }
 
     /** Spring rolls back if this throws anything other than a TransactionException. */
     void beforeCommit() {
         try {
-            veto = veto.or(() -> reasonForMark().map(CommitVeto::new));
             // Spring has not called a veto that was registered during the commit, or in an inner transaction.
             veto.ifPresent(it -> it.beforeCommit(false));
-            if (rejection.isPresent()) {
-                throw rejection.get();
+            if (staleTerm.isPresent()) {
+                throw staleTerm.get();
             }
             if (!fences.isEmpty()) {
                 flushAndCheck();

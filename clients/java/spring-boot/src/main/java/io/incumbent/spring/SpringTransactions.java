@@ -90,23 +90,13 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
     private <T> T joinOrBegin(DataSource target, Fence fence, SqlWork<T> work) throws SQLException {
         var surrounding = OpenTransaction.on(target);
         if (surrounding.filter(OpenTransaction::isJoinable).isPresent() && permitsFencedWrites(target, fence)) {
-            try {
-                return join(surrounding.get(), target, fence, work);
-            } catch (Throwable failure) {
-                surrounding.get().onWorkFailed(failure);
-                throw failure;
-            }
+            return join(surrounding.get(), target, fence, work);
         }
         var untracked = UntrackedTransaction.on(target);
         if (surrounding.isEmpty() && untracked.isPresent() && permitsFencedWrites(target, fence)) {
-            try {
-                T result = join(untracked.get(), target, fence, work);
-                untracked.get().checkIfCompleting();
-                return result;
-            } catch (StaleTermException e) {
-                untracked.get().preventCommit(e);
-                throw e;
-            }
+            T result = join(untracked.get(), target, fence, work);
+            untracked.get().checkIfCompleting();
+            return result;
         }
         var manager = surrounding
                 .map(OpenTransaction::manager)
@@ -120,7 +110,7 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
             // A transaction that was not joined would commit, because the exception is checked.
             TrackedManager.openTransactions().stream()
                     .filter(OpenTransaction::isJoinable)
-                    .forEach(it -> it.preventCommit(e));
+                    .forEach(it -> it.abort(e));
             throw e;
         }
     }
@@ -143,7 +133,9 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
     private static <T> T join(JoinableTransaction transaction, DataSource dataSource, Fence fence, SqlWork<T> work)
             throws SQLException {
         transaction.add(fence);
-        return new FencedWork(fence, dataSource).join(transaction, work, connectionOf(dataSource));
+        var connection = connectionOf(dataSource);
+        return new FencedWork(fence, dataSource)
+                .join(transaction, _ -> work.run(JoinedConnection.wrap(connection, transaction)), connection);
     }
 
     private static <T> T begin(TrackedManager manager, Fence fence, SqlWork<T> work) throws SQLException {

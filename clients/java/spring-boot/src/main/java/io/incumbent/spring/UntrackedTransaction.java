@@ -1,8 +1,8 @@
 package io.incumbent.spring;
 
-import io.incumbent.client.Checkpoint;
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
+import io.incumbent.client.StaleTermException;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Optional;
@@ -22,12 +22,10 @@ final class UntrackedTransaction implements JoinableTransaction, TransactionSync
 
     private final ConnectionHolder holder;
     private final Set<Fence> unchecked = new HashSet<>();
-    private final TransactionParticipants participants;
     private Optional<CommitVeto> veto = Optional.empty();
 
     private UntrackedTransaction(ConnectionHolder holder) {
         this.holder = holder;
-        this.participants = new TransactionParticipants(holder);
     }
 
     /** Returns the transaction in progress on a data source that has no {@link OpenTransaction}. */
@@ -68,18 +66,11 @@ final class UntrackedTransaction implements JoinableTransaction, TransactionSync
     }
 
     @Override
-    public void preventCommit(Throwable failure) {
-        holder.setRollbackOnly();
-    }
-
-    @Override
-    public Checkpoint checkpoint() {
-        return participants.checkpoint();
-    }
-
-    @Override
     public void abort(SQLException reason) {
         veto = Optional.of(CommitVeto.register(reason));
+        if (reason instanceof StaleTermException) {
+            holder.setRollbackOnly();
+        }
     }
 
     @Override
@@ -130,7 +121,7 @@ final class UntrackedTransaction implements JoinableTransaction, TransactionSync
                 fence.check(holder.getConnection());
             }
         } catch (SQLException e) {
-            preventCommit(e);
+            holder.setRollbackOnly();
             throw e;
         } finally {
             unchecked.clear();

@@ -3,7 +3,6 @@ package io.incumbent.spring;
 import static io.incumbent.client.testing.RealInstance.takeInvoices;
 import static io.incumbent.client.testing.Sql.insert;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.client.SqlWork;
@@ -12,7 +11,6 @@ import io.incumbent.client.testing.RealInstance;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,10 +22,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests common ways in which applications combine the client with the framework. */
 @Timeout(300)
@@ -91,13 +87,11 @@ class ReleasedProgramsTest {
     }
 
     @Test
-    void workControlsOnlyItsOwnPartOfTheTransaction() throws Exception {
+    void workCanSetTheIsolationLevelThatTheTransactionHas() throws Exception {
         program.transaction(() -> {
             fenced(dataSource, connection -> insert(connection, "first"));
             return fenced(dataSource, connection -> {
                 connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-                insert(connection, "undone");
-                connection.rollback();
                 return insert(connection, "second");
             });
         });
@@ -111,16 +105,6 @@ class ReleasedProgramsTest {
             return fenced(dataSource, connection -> insert(connection, "item"));
         });
         assertThat(takeInvoices(dataSource)).containsExactly("item");
-    }
-
-    @Test
-    void itemsAreIndependentWithAManagerThatIsNotABean() throws SQLException {
-        new TransactionTemplate(new DataSourceTransactionManager(dataSource)).executeWithoutResult(status -> {
-            for (var item : List.of("a", "a", "b")) {
-                var _ = catchThrowable(() -> fenced(dataSource, connection -> insert(connection, item)));
-            }
-        });
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
     }
 
     private <T> T fenced(DataSource source, SqlWork<T> work) throws SQLException {
