@@ -28,13 +28,13 @@ public final class GatedMethod {
     private final AtomicBoolean hasReturned = new AtomicBoolean();
 
     /**
-     * Validates the method, and logs an error if it is a message listener.
+     * Validates the method.
      *
      * @param type the class of the bean, which may have inherited the method
      * @throws IllegalStateException if the method cannot be used with these options
      */
     public GatedMethod(LeaderGate gate, Class<?> type, Method method, Options options) {
-        LeaderOnlyMethods.validate(method, options, gate.transactions().isPresent());
+        LeaderOnlyMethods.validate(type, method, options, gate.transactions().isPresent());
         this.gate = gate;
         this.method = method;
         this.options = options;
@@ -43,14 +43,6 @@ public final class GatedMethod {
         var triggers = MethodTriggers.of(type, method);
         boolean scheduled = options.runOnElection() || triggers.isScheduled();
         this.guard = scheduled && !options.concurrent() ? Optional.of(new OverlapGuard()) : Optional.empty();
-        if (triggers.isMessageListener()) {
-            Log.log(
-                    Level.ERROR,
-                    "@LeaderOnly on the message listener " + statistics.name() + " loses messages, because a standby"
-                            + " skips and acknowledges them. Remove the annotation, and start and stop the listener on"
-                            + " TermStarted and TermStopping. See the recipe \"Message listeners\" in the README of"
-                            + " the Java client.");
-        }
     }
 
     public Options options() {

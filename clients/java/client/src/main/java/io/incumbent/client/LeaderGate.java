@@ -76,6 +76,11 @@ public final class LeaderGate implements AutoCloseable {
         session.open(new SessionSettings(socket, Optional.empty()), new Work.Callbacks(this::start, this::stop));
     }
 
+    /** Returns whether an application has a socket or is always active. Otherwise, attaching throws. */
+    public static boolean isConfigured(Function<String, Optional<String>> properties) {
+        return !SessionSettings.fromProperties(properties).isEmpty();
+    }
+
     /** Like {@link #attach}, with the {@code incumbent.application.*} properties of an application. */
     public void attachWithProperties(Function<String, Optional<String>> properties) {
         session.open(SessionSettings.fromProperties(properties), new Work.Callbacks(this::start, this::stop));

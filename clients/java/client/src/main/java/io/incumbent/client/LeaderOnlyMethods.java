@@ -52,8 +52,24 @@ public final class LeaderOnlyMethods {
         }
     }
 
-    static void validate(Method method, GatedMethod.Options options, boolean hasTransactionManager) {
+    /**
+     * Like {@link #validate(Method)}, and also rejects a message listener.
+     *
+     * @param type the class of the bean, which may have inherited the method
+     */
+    public static void validate(Class<?> type, Method method) {
         validate(method);
+        if (MethodTriggers.of(type, method).isMessageListener()) {
+            throw unsupported(
+                    method,
+                    "it is a message listener, so a standby would skip and acknowledge its messages. Remove the"
+                            + " annotation, and start and stop the listener on TermStarted and TermStopping. See the"
+                            + " recipe \"Message listeners\" in the README of the Java client.");
+        }
+    }
+
+    static void validate(Class<?> type, Method method, GatedMethod.Options options, boolean hasTransactionManager) {
+        validate(type, method);
         if (options.runOnElection() && method.getParameterCount() > 0) {
             throw unsupported(method, "runOnElection has no arguments to pass to it. Remove its parameters.");
         }

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public final class Session implements AutoCloseable {
 
-    /** Empty if no socket is configured, or if a framework has not opened its session yet. */
+    /** Empty if a framework has not opened its session yet. */
     private volatile Optional<SessionThread> thread = Optional.empty();
 
     Session() {}
@@ -62,7 +62,7 @@ public final class Session implements AutoCloseable {
     /** Does nothing if the session is open. A closed session can be opened again. */
     synchronized void open(SessionSettings settings, Work.Callbacks callbacks) {
         if (thread.isEmpty() || thread.get().isClosing()) {
-            thread = settings.newThread(callbacks);
+            thread = Optional.of(settings.newThread(callbacks));
             thread.ifPresent(SessionThread::open);
         }
     }
@@ -117,10 +117,10 @@ public final class Session implements AutoCloseable {
         }
 
         /**
-         * Starts attaching in the background, and returns immediately. The instance does not have to be running. If no
-         * socket is configured, this logs a warning and returns a session that is never active.
+         * Starts attaching in the background, and returns immediately. The instance does not have to be running.
          *
-         * @throws IllegalStateException if no stop callback was set, or if an always-active session has a socket
+         * @throws IllegalStateException if no stop callback was set, if no socket is configured, or if an always-active
+         *     session has one
          */
         public Session attach() {
             var callbacks = new Work.Callbacks(

@@ -1,6 +1,5 @@
 package io.incumbent.client;
 
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,9 +16,13 @@ record SessionSettings(Optional<Path> socket, Optional<String> alwaysActive) {
                 unlessBlank(properties.apply("incumbent.application.always-active")));
     }
 
-    /** Returns empty, and logs a warning, if neither setting is present. */
-    Optional<SessionThread> newThread(Work.Callbacks callbacks) {
-        var path = socket.or(() -> variable(SOCKET_VARIABLE).map(Path::of));
+    boolean isEmpty() {
+        return path().isEmpty() && !isAlwaysActive();
+    }
+
+    /** @throws IllegalStateException unless exactly one of the settings is present */
+    SessionThread newThread(Work.Callbacks callbacks) {
+        var path = path();
         if (isAlwaysActive()) {
             if (path.isPresent()) {
                 throw new IllegalStateException(
@@ -28,17 +31,19 @@ record SessionSettings(Optional<Path> socket, Optional<String> alwaysActive) {
                                 + "). The mode would make every replica active."
                                 + " Turn it off in production, or unset the socket for development.");
             }
-            return Optional.of(new AlwaysActive(callbacks));
+            return new AlwaysActive(callbacks);
         }
         if (path.isEmpty()) {
-            Log.log(
-                    Level.WARNING,
-                    "No Incumbent socket is configured, so this process will never be active and its"
-                            + " leader-only work will not run. Set " + SOCKET_VARIABLE
-                            + " to the instance's incumbent.application.socket. For development without an instance,"
-                            + " set " + ALWAYS_ACTIVE_VARIABLE + "=true.");
+            throw new IllegalStateException("No Incumbent socket is configured, so this process could never become"
+                    + " active. Set " + SOCKET_VARIABLE + " to the instance's incumbent.application.socket. For"
+                    + " development and tests without an instance, set " + ALWAYS_ACTIVE_VARIABLE + "=true, or the"
+                    + " application property incumbent.application.always-active in Spring Boot and Quarkus.");
         }
-        return path.map(it -> new Connector(it, callbacks));
+        return new Connector(path.get(), callbacks);
+    }
+
+    private Optional<Path> path() {
+        return socket.or(() -> variable(SOCKET_VARIABLE).map(Path::of));
     }
 
     private boolean isAlwaysActive() {

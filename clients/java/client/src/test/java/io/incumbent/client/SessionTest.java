@@ -121,13 +121,6 @@ class SessionTest {
     }
 
     @Test
-    void isInactiveWithoutSocket() {
-        try (var session = Session.builder().onStop(term -> {}).attach()) {
-            assertThat(session.currentTerm()).isEmpty();
-        }
-    }
-
-    @Test
     void requiresStopCallback() {
         assertThatThrownBy(() -> Session.builder().attach()).hasMessageContaining("Call onStop before attach");
     }

@@ -32,6 +32,13 @@ class WithoutInstanceTest {
     }
 
     @Test
+    void socketMustBeConfiguredButNeedNotExist() {
+        assertThatThrownBy(builder.alwaysActive(false)::attach)
+                .hasMessageContainingAll("INCUMBENT_APPLICATION_SOCKET", "INCUMBENT_APPLICATION_ALWAYS_ACTIVE");
+        builder.socket(Path.of("missing")).attach().close();
+    }
+
+    @Test
     void alwaysActiveModeRejectsASocket() {
         assertThatThrownBy(builder.socket(Path.of("s"))::attach)
                 .hasMessageContaining("would make every replica active");

@@ -3,20 +3,28 @@ package io.incumbent.quarkus;
 import io.incumbent.client.GatedMethod;
 import io.incumbent.client.LeaderGate;
 import io.incumbent.client.LeaderOnlyMethods;
+import io.incumbent.client.SelfCalls;
+import io.incumbent.client.Session;
 import io.incumbent.client.Transactions;
 import io.quarkus.arc.InjectableBean;
+import io.quarkus.runtime.ImageMode;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Singleton;
-import java.lang.System.Logger.Level;
+import jakarta.interceptor.Interceptor;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Owns the application's gate, and finds its {@link LeaderOnly} methods. */
 @Singleton
@@ -29,6 +37,7 @@ class GatedMethods {
     private final Instance<JobSchedules> schedules;
     private final LeaderGate gate;
     private final Map<Key, GatedMethod> methods = new ConcurrentHashMap<>();
+    private volatile boolean hasLeaderOnlyBeans;
 
     GatedMethods(
             BeanManager beans,
@@ -51,23 +60,50 @@ class GatedMethods {
         return methods.computeIfAbsent(new Key(type, method), key -> new GatedMethod(gate, type, method, options));
     }
 
-    void discover() {
+    /** Validates the methods before the application's startup observers, which may start to consume messages. */
+    void discover(@Observes @Priority(Interceptor.Priority.PLATFORM_BEFORE) StartupEvent event) {
         for (var bean : beans.getBeans(Object.class, Any.Literal.INSTANCE)) {
             // The class of a produced bean is the class that declares the producer.
             if (((InjectableBean<?>) bean).getKind() == InjectableBean.Kind.CLASS) {
-                methodsOf(bean.getBeanClass()).forEach(method -> register(bean, method));
-                reportDefaultMethods(bean.getBeanClass());
+                discover(bean);
             }
         }
     }
 
-    private void register(Bean<?> bean, Method method) {
+    /** Returns false if the application has no use for the gate's session, because it works with one of its own. */
+    boolean needsSession() {
+        return hasLeaderOnlyBeans
+                || beans.getBeans(Session.class, Any.Literal.INSTANCE).stream()
+                        .allMatch(bean -> bean.getBeanClass() == SessionLifecycle.class);
+    }
+
+    private void discover(Bean<?> bean) {
         var type = bean.getBeanClass();
-        var onClass = type.getAnnotation(LeaderOnly.class);
-        if (onClass != null && onClass.runOnElection()) {
+        var onClass = Stream.<Class<?>>concat(Stream.of(type), bean.getStereotypes().stream())
+                .flatMap(it -> Stream.ofNullable(it.getAnnotation(LeaderOnly.class)))
+                .findFirst();
+        if (onClass.filter(LeaderOnly::runOnElection).isPresent()) {
             throw new IllegalStateException(
                     "runOnElection cannot be used on the class " + type.getName() + ". Set it on the methods to run.");
         }
+        var all = methodsOf(type);
+        all.forEach(method -> register(bean, method, onClass));
+        if (onClass.isEmpty()) {
+            rejectDefaultMethods(type);
+        }
+        boolean hasAnnotatedMethod = all.stream().anyMatch(GatedMethods::isAnnotated);
+        hasLeaderOnlyBeans |= hasAnnotatedMethod || onClass.isPresent();
+        if (hasAnnotatedMethod && ImageMode.current() == ImageMode.JVM) {
+            new SelfCalls(type, GatedMethods::isAnnotated, _ -> onClass.isPresent()).checkSubclassed();
+        }
+    }
+
+    private static boolean isAnnotated(Method method) {
+        return method.isAnnotationPresent(LeaderOnly.class);
+    }
+
+    private void register(Bean<?> bean, Method method, Optional<LeaderOnly> onClass) {
+        var type = bean.getBeanClass();
         var annotation = method.getAnnotation(LeaderOnly.class);
         if (annotation != null) {
             var gated = get(type, method, annotation);
@@ -77,21 +113,16 @@ class GatedMethods {
                         () -> schedules.stream().anyMatch(it -> it.isSwitchedOff(method)),
                         () -> calls.invoke(bean, method));
             }
-        } else if (onClass != null && LeaderOnlyMethods.isTriggered(type, method)) {
-            get(type, method, onClass);
+        } else if (onClass.isPresent() && LeaderOnlyMethods.isTriggered(type, method)) {
+            get(type, method, onClass.get());
         }
     }
 
-    private static void reportDefaultMethods(Class<?> type) {
+    private static void rejectDefaultMethods(Class<?> type) {
         for (var method : type.getMethods()) {
-            if (method.isDefault()
-                    && method.isAnnotationPresent(LeaderOnly.class)
-                    && !type.isAnnotationPresent(LeaderOnly.class)) {
-                System.getLogger("io.incumbent.client")
-                        .log(
-                                Level.ERROR,
-                                type.getName() + "." + method.getName() + " runs on every replica, because Quarkus"
-                                        + " ignores @LeaderOnly in an interface. Annotate a method of the class.");
+            if (method.isDefault() && isAnnotated(method)) {
+                throw new IllegalStateException(type.getName() + "." + method.getName() + " would run on every replica,"
+                        + " because Quarkus ignores @LeaderOnly in an interface. Annotate a method of the class.");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.incumbent.quarkus;
 
+import io.incumbent.client.LeaderGate;
 import io.incumbent.client.Session;
 import io.quarkus.arc.DefaultBean;
 import io.quarkus.runtime.ShutdownEvent;
@@ -9,6 +10,8 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import jakarta.interceptor.Interceptor;
+import java.util.Optional;
+import java.util.function.Function;
 import org.eclipse.microprofile.config.Config;
 
 /** Attaches after the application's own startup observers, and detaches before its shutdown observers. */
@@ -30,8 +33,10 @@ class SessionLifecycle {
     }
 
     void attach(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event, Config config) {
-        methods.discover();
-        methods.gate().attachWithProperties(key -> config.getOptionalValue(key, String.class));
+        Function<String, Optional<String>> properties = key -> config.getOptionalValue(key, String.class);
+        if (methods.needsSession() || LeaderGate.isConfigured(properties)) {
+            methods.gate().attachWithProperties(properties);
+        }
     }
 
     void detach(@Observes @Priority(Interceptor.Priority.PLATFORM_BEFORE) ShutdownEvent event) {

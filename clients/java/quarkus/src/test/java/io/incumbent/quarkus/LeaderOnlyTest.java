@@ -57,6 +57,15 @@ class LeaderOnlyTest {
         Optional<String> query() {
             return Optional.of("ran");
         }
+
+        @LeaderOnly
+        Optional<Term> term() {
+            return Optional.of(Term.current());
+        }
+
+        Optional<Term> callItself() {
+            return term();
+        }
     }
 
     /** Nothing injects this bean, so Quarkus would remove it. */
@@ -125,6 +134,11 @@ class LeaderOnlyTest {
         assertThatThrownBy(job::fail).isInstanceOf(UnsupportedOperationException.class);
         assertThat(term.isActive()).isFalse();
         assertThat(RealInstance.awaitTerm(session).number()).isGreaterThan(number);
+    }
+
+    @Test
+    void callFromTheSameBeanIsIntercepted() {
+        assertThat(RealInstance.awaitTerm(job::callItself).number()).isPositive();
     }
 
     @Test

@@ -2,7 +2,11 @@ package io.incumbent.spring;
 
 import io.incumbent.client.GatedMethod;
 import io.incumbent.client.LeaderGate;
+import io.incumbent.client.SelfCalls;
+import io.incumbent.client.TermStarted;
+import io.incumbent.client.TermStopping;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +15,7 @@ import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -59,8 +64,11 @@ final class GatedMethods {
             }
             ReflectionUtils.MethodFilter isAnnotated =
                     method -> annotationOf(method).isPresent();
-            for (var method : MethodIntrospector.selectMethods(type.get(), isAnnotated)) {
-                SelfCalls.warnAbout(type.get(), method);
+            var annotated = MethodIntrospector.selectMethods(type.get(), isAnnotated);
+            if (!annotated.isEmpty()) {
+                checkSelfCalls(ClassUtils.getUserClass(type.get()));
+            }
+            for (var method : annotated) {
                 var gated = get(type.get(), method);
                 if (gated.options().runOnElection()) {
                     gated.callOnElection(
@@ -70,6 +78,25 @@ final class GatedMethods {
                 }
             }
         }
+    }
+
+    /** Returns false if the application has no use for the gate's session, because it works with one of its own. */
+    boolean needsSession(ConfigurableListableBeanFactory beans) {
+        return !methods.isEmpty() || beans.containsBean(IncumbentAutoConfiguration.SESSION_BEAN);
+    }
+
+    private static void checkSelfCalls(Class<?> type) {
+        var calls = new SelfCalls(type, method -> annotationOf(method).isPresent(), GatedMethods::isTermListener);
+        calls.checkProxied();
+        calls.warnAboutBypassedFences(
+                method -> annotationOf(method).filter(LeaderOnly::fenced).isPresent());
+    }
+
+    private static boolean isTermListener(Method method) {
+        var listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
+        return listener != null
+                && listener.classes().length > 0
+                && List.of(TermStarted.class, TermStopping.class).containsAll(List.of(listener.classes()));
     }
 
     private static Optional<Class<?>> targetClass(ConfigurableListableBeanFactory beans, String name) {

@@ -21,6 +21,8 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 public class IncumbentAutoConfiguration {
 
+    static final String SESSION_BEAN = "incumbentApplicationSession";
+
     @Bean
     static LeaderOnlyPostProcessor incumbentLeaderOnlyPostProcessor(ObjectProvider<GatedMethods> methods) {
         return new LeaderOnlyPostProcessor(SingletonSupplier.of(methods::getObject));
@@ -37,7 +39,7 @@ public class IncumbentAutoConfiguration {
     }
 
     /** An application that defines its own session, such as one for another group, keeps injecting that one. */
-    @Bean(destroyMethod = "")
+    @Bean(name = SESSION_BEAN, destroyMethod = "")
     @ConditionalOnMissingBean
     Session incumbentApplicationSession(GatedMethods methods) {
         return methods.gate().session();

@@ -13,7 +13,8 @@ import java.lang.annotation.Target;
  * <p>A handover waits for the method to return, and interrupts it if it takes too long to stop. The method
  * must therefore finish its work before it returns. It cannot have an asynchronous or primitive return type.
  *
- * <p>As with {@code @Transactional}, a call from within the same bean bypasses the proxy and is not checked.
+ * <p>As with {@code @Transactional}, a call from within the same bean bypasses the proxy. It fails the startup,
+ * unless it comes from another leader-only method.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

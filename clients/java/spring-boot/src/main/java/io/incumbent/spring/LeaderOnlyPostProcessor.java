@@ -36,13 +36,14 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         setOrder(LOWEST_PRECEDENCE - 1);
     }
 
+    /** Rejects a message listener before its container can start. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         var type = AopProxyUtils.ultimateTargetClass(bean);
         if (AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
             ReflectionUtils.doWithMethods(
                     type,
-                    LeaderOnlyMethods::validate,
+                    method -> LeaderOnlyMethods.validate(type, method),
                     method -> AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
         }
         return super.postProcessAfterInitialization(bean, beanName);

@@ -1,6 +1,8 @@
 package io.incumbent.spring;
 
+import io.incumbent.client.LeaderGate;
 import java.util.Optional;
+import java.util.function.Function;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -30,9 +32,11 @@ final class SessionLifecycle implements SmartLifecycle, BeanNameAware {
     @Override
     public void start() {
         methods.discover(context.getBeanFactory());
-        methods.gate()
-                .attachWithProperties(
-                        key -> Optional.ofNullable(context.getEnvironment().getProperty(key)));
+        Function<String, Optional<String>> properties =
+                key -> Optional.ofNullable(context.getEnvironment().getProperty(key));
+        if (methods.needsSession(context.getBeanFactory()) || LeaderGate.isConfigured(properties)) {
+            methods.gate().attachWithProperties(properties);
+        }
         running = true;
     }
 

@@ -201,7 +201,7 @@ class JobsTest {
 
     @Test
     void applicationWithoutAnInstanceIsHealthy() {
-        try (var detached = new SpringApplication(LeaderOnlyTest.Application.class).run()) {
+        try (var detached = new SpringApplication(LeaderOnlyTest.Application.class).run(LeaderOnlyTest.STANDBY)) {
             assertThat(health(detached)).isEqualTo("UP {attached=false, active=false}");
         }
     }

@@ -5,10 +5,16 @@ import static io.incumbent.client.testing.ScriptedInstance.PERIOD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.client.Session;
 import io.incumbent.client.Term;
+import io.incumbent.client.TermStarted;
 import io.incumbent.client.TestTerm;
-import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.ScriptedInstance;
+import jakarta.jms.Message;
+import jakarta.jms.MessageListener;
+import jakarta.jms.TextMessage;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -18,14 +24,21 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 import org.springframework.jms.annotation.JmsListener;
+import org.springframework.jms.listener.SessionAwareMessageListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 @Timeout(120)
 class LeaderOnlyTest {
+
+    static final String STANDBY = "--incumbent.application.socket=target/missing.sock";
 
     @ImportAutoConfiguration(IncumbentAutoConfiguration.class)
     @EnableScheduling
@@ -75,6 +88,49 @@ class LeaderOnlyTest {
         void receive(String order) {}
     }
 
+    @Retention(RetentionPolicy.RUNTIME)
+    @JmsListener(destination = "orders")
+    @interface OrderListener {}
+
+    static class ComposedListener {
+        @LeaderOnly
+        @OrderListener
+        void receive(String order) {}
+    }
+
+    static class GenericListener implements SessionAwareMessageListener<TextMessage> {
+        @Override
+        @LeaderOnly
+        public void onMessage(TextMessage message, jakarta.jms.Session session) {}
+    }
+
+    interface ChatMessageListener {
+        void onChat();
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Incoming {}
+
+    static class ResemblesAListener implements ChatMessageListener, MessageListener {
+        @Override
+        @Incoming
+        @LeaderOnly
+        public void onChat() {}
+
+        @Override
+        public void onMessage(Message message) {}
+
+        @LeaderOnly
+        public void onMessage(TextMessage overload) {}
+    }
+
+    static class OwnSession {
+        @Bean
+        Session ownSession() {
+            return Session.builder().alwaysActive(true).onStop(term -> {}).attach();
+        }
+    }
+
     static class Query {
         @LeaderOnly(failAfter = 2)
         void fail() {
@@ -95,9 +151,17 @@ class LeaderOnlyTest {
         Runnable reference() {
             return this::term;
         }
+    }
 
-        void throughProxy(SelfCaller proxy) {
-            proxy.term();
+    static class LeaderOnlyCaller extends Query {
+        @LeaderOnly
+        void run() {
+            term();
+        }
+
+        @EventListener(TermStarted.class)
+        void onStart() {
+            term();
         }
     }
 
@@ -110,7 +174,7 @@ class LeaderOnlyTest {
 
     @Test
     void repeatedExceptionsFailTheTerm() {
-        try (var context = new SpringApplication(Application.class, Query.class).run();
+        try (var context = new SpringApplication(Application.class, Query.class).run(STANDBY);
                 var test = TestTerm.open(7)) {
             var job = context.getBean(Query.class);
             var term = test.term();
@@ -154,12 +218,28 @@ class LeaderOnlyTest {
                 .hasStackTraceContaining("Remove its parameters");
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {LossyListener.class, ComposedListener.class, GenericListener.class})
+    void annotationOnAListenerFailsStartup(Class<?> listener) {
+        assertThatThrownBy(() -> new SpringApplication(Application.class, listener).run(STANDBY))
+                .hasStackTraceContaining(listener.getName())
+                .hasStackTraceContaining("\"Message listeners\"");
+    }
+
     @Test
-    void annotationOnAListenerLogsAnErrorThatNamesTheRecipe() {
-        try (var log = new ClientLog()) {
-            new SpringApplication(Application.class, LossyListener.class).run().close();
-            assertThat(log.awaitLine("LossyListener.receive")).contains("SEVERE", "\"Message listeners\"");
-        }
+    void lookalikesOfBrokenSetupsStart() {
+        new SpringApplication(Application.class, ResemblesAListener.class, LeaderOnlyCaller.class)
+                .run(STANDBY)
+                .close();
+        new SpringApplication(Application.class, OwnSession.class).run().close();
+    }
+
+    @Test
+    void missingSocketSettingFailsStartup() {
+        assertThatThrownBy(() -> new SpringApplication(Application.class).run())
+                .hasStackTraceContaining("INCUMBENT_APPLICATION_SOCKET");
+        assertThatThrownBy(() -> new SpringApplication(Application.class, OwnSession.class, Query.class).run())
+                .hasStackTraceContaining("INCUMBENT_APPLICATION_SOCKET");
     }
 
     @Test
@@ -171,10 +251,8 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void warnsAboutCallsThatBypassTheProxy() {
-        try (var log = new ClientLog()) {
-            new SpringApplication(Application.class, SelfCaller.class).run().close();
-            assertThat(log.awaitLine("calls its own method term")).contains("from [direct, reference].");
-        }
+    void callThatBypassesTheProxyFailsStartup() {
+        assertThatThrownBy(() -> new SpringApplication(Application.class, SelfCaller.class).run(STANDBY))
+                .hasStackTraceContaining("direct calls term, reference calls term.");
     }
 }
