@@ -43,6 +43,7 @@ SELECT statement_timestamp() AS now, l.term AS latest_term, l.elected_at, l.rene
        CASE WHEN f.instance IS NOT NULL
             THEN (SELECT max(work_stable_at) FROM instance_metadata WHERE group_name = :group_name) END AS stable_at,
        f.term, f.instance, f.hostname, f.failed_at, f.cause, f.exit_code, f.quick,
+       tasks.failing_tasks, tasks.failing_task_hosts,
        -- These are read through JSON, because the CLI and an observer also run this before migrations 20 and 24.
        1000 * extract(epoch FROM i.last_heartbeat_at - (to_jsonb(i) ->> 'work_started_at')::timestamptz) AS starting_ms,
        1000 * extract(epoch FROM (to_jsonb(i) ->> 'work_start_timeout')::interval) AS start_timeout_ms,
@@ -51,6 +52,20 @@ SELECT statement_timestamp() AS now, l.term AS latest_term, l.elected_at, l.rene
   FROM (SELECT) route
   LEFT JOIN leadership l ON l.group_name = :group_name
   LEFT JOIN instance_metadata i ON i.instance = l.instance
+  -- The leader's tasks whose result from the highest term is a failure. The column is missing before migration 29.
+  LEFT JOIN LATERAL (
+    SELECT array_agg(name ORDER BY name) AS failing_tasks, array_agg(hostname ORDER BY name) AS failing_task_hosts
+      FROM (SELECT DISTINCT ON (name) name, result.failing, recent.hostname
+              FROM jsonb_to_recordset(to_jsonb(i) #> '{work_tasks,tasks}') own (name text, declared boolean)
+              JOIN ((SELECT o.hostname, to_jsonb(o) #> '{work_tasks,tasks}' AS tasks
+                       FROM (SELECT * FROM instance_metadata
+                              WHERE group_name = :group_name AND to_jsonb(i) ->> 'work_tasks' IS NOT NULL
+                              ORDER BY last_heartbeat_at DESC LIMIT 100) o) recent
+                    CROSS JOIN jsonb_to_recordset(recent.tasks) result (name text, term bigint, failing boolean))
+                   USING (name)
+             WHERE own.declared
+             ORDER BY name, result.term DESC) latest
+     WHERE failing) tasks ON true
   LEFT JOIN work_failures f ON f.group_name = :group_name
  ORDER BY f.failed_at DESC, f.number DESC LIMIT :limit
    FOR KEY SHARE OF route;

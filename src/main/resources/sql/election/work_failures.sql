@@ -13,6 +13,15 @@ UPDATE work_failures SET ready_afterward = :ready_ms * interval '1 ms'
  WHERE group_name = :group_name AND (term, number) <= (:term, :failures_before)
    AND ready_afterward < :ready_ms * interval '1 ms';
 
+-- name: save_tasks
+-- Replaces the tasks in this instance's own row, unless the write is late.
+UPDATE instance_metadata
+   SET work_tasks = jsonb_build_object('version', :version::bigint, 'tasks', (
+           SELECT coalesce(jsonb_agg(t), '[]')
+             FROM unnest(:names::text[], :declared::boolean[], :terms::bigint[], :failing::boolean[])
+                  t (name, declared, term, failing)))
+ WHERE instance = :instance AND coalesce((work_tasks ->> 'version')::bigint, 0) < :version;
+
 -- name: save_crashes
 -- Records a failure for each recent leader that died while its work was running, as when a container runs out of
 -- memory. An expired term alone could also mean a partition, so a later instance of the same name must exist.

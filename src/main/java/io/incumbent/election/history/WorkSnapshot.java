@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +41,22 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
      * @param ledFor the time from the holder's election to its last renewal
      * @param state the key of its work state, or empty if it has no work or runs an earlier release
      * @param start present if its work was still starting at its last heartbeat. Earlier releases do not report it.
+     * @param failingTasks its application's tasks that keep failing, by name
      */
-    public record Holder(long term, Duration ledFor, Optional<String> state, Optional<WorkStart> start) {}
+    public record Holder(
+            long term,
+            Duration ledFor,
+            Optional<String> state,
+            Optional<WorkStart> start,
+            List<FailingTask> failingTasks) {
+
+        public Holder(long term, Duration ledFor, Optional<String> state, Optional<WorkStart> start) {
+            this(term, ledFor, state, start, List.of());
+        }
+    }
+
+    /** @param hostname the host on which the task failed last, which need not be the holder's */
+    public record FailingTask(String name, String hostname) {}
 
     /**
      * A recorded failure. It is serialized directly in HTTP responses, and documented in META-INF/openapi.yaml.
@@ -102,7 +117,20 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
                 row.getLong("latest_term"),
                 Duration.between(Sql.instant(row, "elected_at"), Sql.instant(row, "renewed_at")),
                 Sql.optionalString(row, "work"),
-                duration(row, "starting_ms").map(elapsed -> new WorkStart(elapsed, startTimeout)));
+                duration(row, "starting_ms").map(elapsed -> new WorkStart(elapsed, startTimeout)),
+                readFailingTasks(row));
+    }
+
+    private static List<FailingTask> readFailingTasks(ResultSet row) throws SQLException {
+        var failing = row.getArray("failing_tasks");
+        if (failing == null) {
+            return List.of();
+        }
+        var names = (String[]) failing.getArray();
+        var hosts = (String[]) row.getArray("failing_task_hosts").getArray();
+        return IntStream.range(0, names.length)
+                .mapToObj(i -> new FailingTask(names[i], hosts[i]))
+                .toList();
     }
 
     private static Failure readFailure(ResultSet row) throws SQLException {

@@ -2,6 +2,8 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.work.FailureBackoff;
+import io.incumbent.election.work.TaskResults;
+import io.incumbent.election.work.TaskResults.Task;
 import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -11,13 +13,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
-/** Writes to the {@code work_failures} table, and reads the failures that other statements return. */
+/** Saves the failures of the work and the results of its tasks, and reads the failures that other statements return. */
 record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
 
     private static final String FILE = "election/work_failures.sql";
     private static final SqlStatement SAVE = SqlStatement.load(FILE, "save");
     private static final SqlStatement SAVE_PROGRESS = SqlStatement.load(FILE, "save_progress");
+    private static final SqlStatement SAVE_TASKS = SqlStatement.load(FILE, "save_tasks");
     private static final SqlStatement SAVE_CRASHES = SqlStatement.load(FILE, "save_crashes");
     private static final SqlStatement DELETE_OLD = SqlStatement.load(FILE, "delete_old");
 
@@ -54,6 +58,21 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
                 .with("failures_before", progress.failuresBefore())
                 .with("ready_ms", progress.readyFor())
                 .execute(connection);
+    }
+
+    void saveTasks(Connection connection, TaskResults.Snapshot snapshot) throws SQLException {
+        SAVE_TASKS
+                .with("instance", identity.instance())
+                .with("version", snapshot.version())
+                .with("names", column(snapshot, Task::name))
+                .with("declared", column(snapshot, Task::declared))
+                .with("terms", column(snapshot, task -> task.term().number()))
+                .with("failing", column(snapshot, Task::failing))
+                .execute(connection);
+    }
+
+    private static String[] column(TaskResults.Snapshot snapshot, Function<Task, Object> field) {
+        return snapshot.tasks().stream().map(field).map(String::valueOf).toArray(String[]::new);
     }
 
     /** Saves the failures of instances that crashed together with their work, and so could not save them. */

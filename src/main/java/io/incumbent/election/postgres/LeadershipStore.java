@@ -57,6 +57,7 @@ public final class LeadershipStore implements TermStore {
     private final GapTable gapTable;
     private final PollQuery pollQuery;
     private volatile String databaseId = "";
+    private volatile long savedTasksVersion;
     private volatile long crashesSavedAtVersion = -1;
     private volatile Optional<Progress> savedProgress = Optional.empty();
 
@@ -258,6 +259,11 @@ public final class LeadershipStore implements TermStore {
         if (progress.isPresent() && !progress.equals(savedProgress)) {
             failureTable.saveProgress(connection, progress.get());
             savedProgress = progress;
+        }
+        var tasks = eligibility.work().tasks().snapshot();
+        if (tasks.version() != savedTasksVersion) {
+            failureTable.saveTasks(connection, tasks);
+            savedTasksVersion = tasks.version();
         }
     }
 

@@ -25,6 +25,9 @@ sealed interface Response {
     /** The session must not start work. */
     record Wait() implements Response {}
 
+    /** Acknowledges a {@link TaskReport}. */
+    record Noted() implements Response {}
+
     /** Prompts the client to send a request now, because it would get a different response. It grants nothing. */
     record Wake() implements Response {}
 
@@ -42,11 +45,12 @@ sealed interface Response {
         return switch (this) {
             case Attached(var period, var group, var stopTimeout) ->
                 "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group + " failures stop-timeout="
-                        + stopTimeout.toMillis() + " strict closing";
+                        + stopTimeout.toMillis() + " strict closing tasks";
             case Run(var term, var validFor) -> "RUN " + term + " " + validFor.toMillis();
             case Stop(var term, var validFor, boolean interrupt) ->
                 "STOP " + term + " " + validFor.toMillis() + (interrupt ? " interrupt" : "");
             case Wait _ -> "WAIT";
+            case Noted _ -> "OK";
             case Wake _ -> "WAKE";
             case Rejected(var reason) -> "ERROR " + reason;
         };

@@ -93,6 +93,17 @@ final class SessionExecutor {
         }
     }
 
+    /** Only the session that holds the grant can report a result, so results are ordered by their terms. */
+    void onTaskReport(long id, TaskReport report, Grant grant) {
+        var tasks = eligibility.work().tasks();
+        if (report.failing().isPresent() && grant instanceof Grant.Active active && active.session() == id) {
+            tasks.report(id, report.name(), active.term(), report.failing().get());
+        } else {
+            tasks.declare(id, report.name());
+        }
+        send(id, new Response.Noted());
+    }
+
     /** A term fails only once, although a session can report FAILING repeatedly and then FAILED. */
     private void reportFailure(WorkFailure failure) {
         if (!failure.term().equals(failedTerm)) {
@@ -121,7 +132,7 @@ final class SessionExecutor {
             switch (response) {
                 case Response.Run run -> directory.recordValidityPeriod(run.validFor());
                 case Response.Stop stop -> directory.recordValidityPeriod(stop.validFor());
-                case Response.Attached _, Response.Wait _, Response.Wake _, Response.Rejected _ -> {}
+                case Response.Attached _, Response.Wait _, Response.Noted _, Response.Wake _, Response.Rejected _ -> {}
             }
             return true;
         } catch (UncheckedIOException e) {
@@ -135,6 +146,7 @@ final class SessionExecutor {
         var connection = connections.remove(id);
         if (connection != null) {
             connection.close();
+            eligibility.work().tasks().onSessionClosed(id);
         }
     }
 }

@@ -100,7 +100,10 @@ public final class Sessions implements TermWork, TransitionListener {
 
     public void onLine(long id, String line) {
         serial.execute(() -> {
-            if (sessionExecutor.isOpen(id)) {
+            var task = TaskReport.parse(line);
+            if (task.isPresent() && state.sessions().containsKey(id)) {
+                sessionExecutor.onTaskReport(id, task.get(), state.grant());
+            } else if (sessionExecutor.isOpen(id)) {
                 process(new SessionEvent.Received(id, Request.parse(line)));
             }
         });

@@ -3,6 +3,7 @@ package io.incumbent.election.status;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.election.history.WorkSnapshot.FailingTask;
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.status.GroupStatus.Leader;
@@ -46,7 +47,11 @@ public final class WorkHealth {
     }
 
     private boolean isFailing() {
-        return hasUnresolvedFailure() || isStartLate();
+        return hasUnresolvedFailure() || isStartLate() || !failingTasks().isEmpty();
+    }
+
+    private List<FailingTask> failingTasks() {
+        return snapshot.holder().map(Holder::failingTasks).orElse(List.of());
     }
 
     private boolean isStartLate() {
@@ -105,6 +110,9 @@ public final class WorkHealth {
         if (!isFailing()) {
             return List.of();
         }
+        if (!hasUnresolvedFailure() && !isStartLate()) {
+            return List.of(Finding.of(tasksSentence()).withProblem(Problem.WORK_FAILING));
+        }
         var reason = hasUnresolvedFailure() ? failureSentence() : "The work was not ready within the start timeout.";
         return List.of(Finding.of(reason).withProblem(Problem.WORK_FAILING));
     }
@@ -117,10 +125,30 @@ public final class WorkHealth {
         if (hasUnresolvedFailure()) {
             findings.add(failing(leader));
         }
+        if (!failingTasks().isEmpty()) {
+            findings.add(tasksFailing());
+        }
         if (isInState(leader, WorkState.STARTING)) {
             findings.add(starting(leader));
         }
         return findings;
+    }
+
+    private Finding tasksFailing() {
+        var reason = tasksSentence() + " This state clears once the task succeeds on any replica.";
+        return Finding.degraded(Problem.WORK_FAILING, "task failing", reason)
+                .withAction("Check the log of the application on host %s. Fix the task, or deploy it switched off."
+                        .formatted(failingTasks().getFirst().hostname()))
+                .withRunbook("IncumbentWorkFailing");
+    }
+
+    private String tasksSentence() {
+        var tasks = failingTasks();
+        var names =
+                tasks.stream().limit(MAX_LISTED_FAILURES).map(FailingTask::name).toList();
+        var rest = tasks.size() > names.size() ? " and %d more".formatted(tasks.size() - names.size()) : "";
+        return (tasks.size() == 1 ? "The scheduled task %s keeps failing." : "The scheduled tasks %s keep failing.")
+                .formatted(String.join(", ", names) + rest);
     }
 
     private Finding starting(Leader leader) {

@@ -29,6 +29,7 @@ public final class WorkTracker implements WorkMonitor {
     private final FailureBackoff backoff;
     private final BooleanSupplier shuttingDown;
     private final Runnable onChange;
+    private final TaskResults tasks;
 
     private volatile WorkMachine machine;
     private volatile boolean hasWork;
@@ -40,7 +41,12 @@ public final class WorkTracker implements WorkMonitor {
         this.backoff = backoff;
         this.shuttingDown = shuttingDown;
         this.onChange = onChange;
+        this.tasks = new TaskResults(onChange);
         this.machine = WorkMachine.initial(ticker.nanos());
+    }
+
+    public TaskResults tasks() {
+        return tasks;
     }
 
     public WorkMachine current() {

@@ -61,7 +61,7 @@ class SessionMachineTest {
 
     private void attach(long session) {
         assertThat(send(session, "ATTACH 1"))
-                .containsExactly(session + " ATTACHED 1 8000 orders failures stop-timeout=10000 strict closing");
+                .containsExactly(session + " ATTACHED 1 8000 orders failures stop-timeout=10000 strict closing tasks");
         assertThat(send(session, "IDLE")).containsExactly(session + " WAIT");
     }
 

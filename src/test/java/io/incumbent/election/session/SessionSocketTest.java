@@ -15,6 +15,7 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.restart.RuntimeDirectory;
 import io.incumbent.election.store.Threads;
+import io.incumbent.election.work.TaskResults.Task;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.io.BufferedReader;
@@ -51,12 +52,13 @@ class SessionSocketTest {
     private final Ticker ticker = () -> 0;
     private final CurrentRole role = new CurrentRole(ticker);
     private final BlockingQueue<Term> endedTerms = new LinkedBlockingQueue<>();
+    private final Eligibility eligibility = new Eligibility(ticker, _ -> {}, true);
     private final Sessions sessions = new Sessions(
             new Sessions.Settings("orders", Duration.ofHours(1), Duration.ofSeconds(10), () -> Optional.of("My café")),
             ticker,
             Threads.VIRTUAL,
             role,
-            new Eligibility(ticker, _ -> {}, true),
+            eligibility,
             new RuntimeDirectory(Optional::empty, ticker),
             (term, _) -> endedTerms.add(term));
     private final Path path;
@@ -114,8 +116,29 @@ class SessionSocketTest {
             client.write("ATT");
 
             assertThat(client.request("ACH 1\r\n"))
-                    .isEqualTo("ATTACHED 1 3600000 orders failures stop-timeout=10000 strict closing");
+                    .isEqualTo("ATTACHED 1 3600000 orders failures stop-timeout=10000 strict closing tasks");
             assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-rw----"));
+        }
+    }
+
+    @Test
+    void onlyTheWorkingSessionReportsResultsAndTheyOutlastIt() throws Exception {
+        var tasks = eligibility.work().tasks();
+        try (var idle = new Client()) {
+            try (var active = activeClient()) {
+                assertThat(active.request("TASK a.Job$1.run failing\n")).isEqualTo("OK");
+                idle.request("ATTACH 1\n");
+                assertThat(idle.request("TASK other failing\n")).isEqualTo("OK");
+            }
+            assertThat(endedTerms.take()).isEqualTo(TERM);
+
+            assertThat(tasks.snapshot().tasks())
+                    .containsExactly(
+                            new Task("a.Job$1.run", false, TERM, true), new Task("other", true, Term.NONE, false));
+            assertThat(idle.request("TASK other broken\n")).startsWith("ERROR");
+        }
+        try (var unattached = new Client()) {
+            assertThat(unattached.request("TASK other\n")).startsWith("ERROR");
         }
     }
 

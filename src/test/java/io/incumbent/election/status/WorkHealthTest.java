@@ -58,6 +58,21 @@ class WorkHealthTest {
     }
 
     @Test
+    void failingTaskDegradesTheGroupAlthoughTheWorkRuns() {
+        var tasks = List.of(new WorkSnapshot.FailingTask("Billing.close", "host-2"));
+        var holder = new Holder(TERM, Duration.ofHours(1), Optional.of("running"), Optional.empty(), tasks);
+        var health = health(holder, List.of());
+
+        assertFailing(health);
+        var finding = health.findings(LEADER).getFirst();
+        assertThat(finding.state()).contains(GroupStatus.State.DEGRADED);
+        assertThat(finding.problem()).contains(GroupStatus.Problem.WORK_FAILING);
+        assertThat(finding.reason()).startsWith("The scheduled task Billing.close keeps failing.");
+        assertThat(finding.action().orElseThrow()).contains("host-2");
+        assertThat(health.findings(Optional.empty()).getFirst().reason()).contains("Billing.close");
+    }
+
+    @Test
     void recoveryTakesAtMostTenMinutes() {
         var health = health(
                 workIs("running"),
