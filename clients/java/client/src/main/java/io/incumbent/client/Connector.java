@@ -18,6 +18,7 @@ final class Connector extends SessionThread {
     private static final Set<Connector> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Path socket;
+    private final ScheduledTasks tasks;
 
     /** The causes of the current outage, without numbers, which could differ on every attempt. */
     private final Set<String> loggedCauses = new HashSet<>();
@@ -25,9 +26,10 @@ final class Connector extends SessionThread {
     private volatile Optional<LineChannel> channel = Optional.empty();
     private volatile boolean attached;
 
-    Connector(Path socket, Work.Callbacks callbacks) {
+    Connector(Path socket, Work.Callbacks callbacks, ScheduledTasks tasks) {
         super(callbacks);
         this.socket = socket;
+        this.tasks = tasks;
     }
 
     @Override
@@ -57,7 +59,7 @@ final class Connector extends SessionThread {
             try (var opened = new LineChannel()) {
                 channel = Optional.of(opened);
                 opened.connect(socket);
-                if (converse(new Conversation(opened, this, this::onAttached))) {
+                if (converse(new Conversation(opened, this, this::onAttached, tasks))) {
                     delay = RESTART_DELAY; // This also lets another replica take over.
                 }
             } catch (IOException | RuntimeException | Error e) {

@@ -30,6 +30,7 @@ final class Conversation {
     private final LineChannel channel;
     private final SessionThread owner;
     private final Consumer<String> onAttached;
+    private final TaskReporter tasks;
 
     /** The validity period, which is also the response timeout. The initial value applies only to ATTACH. */
     private Duration period = Duration.ofSeconds(10);
@@ -51,10 +52,11 @@ final class Conversation {
     private boolean mustAnnounceStop;
 
     /** @param onAttached receives the group whenever the instance responds to an idle session */
-    Conversation(LineChannel channel, SessionThread owner, Consumer<String> onAttached) {
+    Conversation(LineChannel channel, SessionThread owner, Consumer<String> onAttached, ScheduledTasks tasks) {
         this.channel = channel;
         this.owner = owner;
         this.onAttached = onAttached;
+        this.tasks = new TaskReporter(tasks, channel);
     }
 
     /**
@@ -70,6 +72,10 @@ final class Conversation {
             }
             var untilDue =
                     (awaitingResponse ? period : period.dividedBy(REQUESTS_PER_PERIOD)).minus(requestedAt.elapsed());
+            if (!awaitingResponse && mayReportTask(next, untilDue) && tasks.sendNext(work)) {
+                awaitingResponse = true;
+                continue;
+            }
             if (!awaitingResponse && (woken || hasChanged(next) || untilDue.isNegative())) {
                 boolean beginsToStop =
                         latestRequest == Request.WORKING && (next == Request.STOPPING || next == Request.CLOSING);
@@ -124,6 +130,11 @@ final class Conversation {
         return hasUnreportedFailure() ? Request.FAILED : Request.IDLE;
     }
 
+    /** A report precedes the requests that give up the term, and never delays one that concerns work in progress. */
+    private boolean mayReportTask(Request next, Duration untilDue) {
+        return next == Request.IDLE || next == Request.FAILED || !(woken || hasChanged(next) || untilDue.isNegative());
+    }
+
     /** FAILED already makes the session idle. */
     private boolean hasChanged(Request next) {
         return next != (latestRequest == Request.FAILED ? Request.IDLE : latestRequest);
@@ -170,6 +181,9 @@ final class Conversation {
             throw message.unexpected();
         }
         awaitingResponse = false;
+        if (tasks.consume(message)) {
+            return;
+        }
         switch (latestRequest) {
             case ATTACH -> onAttachResponse(message);
             case FAILED -> {
@@ -189,6 +203,7 @@ final class Conversation {
         }
         period = message.duration(2);
         group = message.text(3);
+        tasks.onAttached(message);
         acceptsFailures = message.hasField(4, "failures");
         acceptsStrict = message.hasField(4, "strict");
         acceptsClosing = message.hasField(4, "closing");

@@ -7,12 +7,15 @@ import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/** Counts the consecutive exceptions of one method within a term, and fails that term at the limit. */
+/** Counts the consecutive exceptions of one method within a term, and acts at the limit. */
 final class FailureStreak {
 
-    private final String method;
     private final int limit;
+    private final Consumer<Term> onSuccess;
+    private final BiConsumer<Term, Throwable> onLimit;
 
     /** An exception that passes through recursive calls counts once. */
     private final Set<Thread> callers = ConcurrentHashMap.newKeySet();
@@ -20,10 +23,24 @@ final class FailureStreak {
     private Optional<Term> countedTerm = Optional.empty();
     private int count;
 
-    /** A limit of zero turns the counting off. */
-    FailureStreak(String method, int limit) {
-        this.method = method;
+    private FailureStreak(int limit, Consumer<Term> onSuccess, BiConsumer<Term, Throwable> onLimit) {
         this.limit = limit;
+        this.onSuccess = onSuccess;
+        this.onLimit = onLimit;
+    }
+
+    /** Returns a streak that fails the term at the limit. A limit of zero turns the counting off. */
+    static FailureStreak failingAfter(String method, int limit) {
+        var message = method + " has reached its limit of failAfter = " + limit;
+        return new FailureStreak(limit, _ -> {}, (term, cause) -> term.fail(new IllegalStateException(message, cause)));
+    }
+
+    /** Returns the streak of a scheduled method without {@code failAfter}. */
+    static FailureStreak reportingTo(ScheduledTasks tasks, String method) {
+        return new FailureStreak(
+                ScheduledTasks.LIMIT,
+                term -> tasks.onSuccess(method, term),
+                (term, cause) -> tasks.onLimit(method, term, cause));
     }
 
     /** Runs a call under the current term. Its exception is always rethrown. */
@@ -37,8 +54,8 @@ final class FailureStreak {
             reset(term);
             return result;
         } catch (Throwable e) {
-            if (!isCausedByStaleTerm(e) && countAndCheckLimit(term)) {
-                term.fail(new IllegalStateException(method + " has reached its limit of failAfter = " + limit, e));
+            if (!isCausedByStaleTerm(e)) {
+                count(term, e);
             }
             throw e;
         } finally {
@@ -46,20 +63,24 @@ final class FailureStreak {
         }
     }
 
+    /** After the stop has been signaled, the method may have returned early. */
     private synchronized void reset(Term term) {
         if (term.isActive()) {
             count = 0;
+            onSuccess.accept(term);
         }
     }
 
     /** After the stop has been signaled, an exception may be the result of the stop, such as an interrupt. */
-    private synchronized boolean countAndCheckLimit(Term term) {
+    private synchronized void count(Term term, Throwable failure) {
         if (!term.isActive()) {
-            return false;
+            return;
         }
         count = countedTerm.equals(Optional.of(term)) ? count + 1 : 1;
         countedTerm = Optional.of(term);
-        return count == limit;
+        if (count == limit) {
+            onLimit.accept(term, failure);
+        }
     }
 
     /** The fence can reject a term before the session is told to stop, and briefly after a PostgreSQL outage. */

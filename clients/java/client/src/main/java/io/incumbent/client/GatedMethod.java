@@ -14,8 +14,11 @@ public final class GatedMethod {
     /** The attributes of {@code @LeaderOnly}. */
     public record Options(boolean fenced, boolean runOnElection, boolean concurrent, int failAfter) {
 
+        /** The value of {@code failAfter} if the annotation does not set it. */
+        public static final int UNSET = Integer.MIN_VALUE;
+
         public Options(boolean fenced, boolean runOnElection, boolean concurrent) {
-            this(fenced, runOnElection, concurrent, 0);
+            this(fenced, runOnElection, concurrent, UNSET);
         }
     }
 
@@ -24,6 +27,7 @@ public final class GatedMethod {
     private final Options options;
     private final MethodStatistics statistics;
     private final Optional<OverlapGuard> guard;
+    private final boolean isReported;
     private final FailureStreak failures;
     private final AtomicBoolean hasReturned = new AtomicBoolean();
 
@@ -39,14 +43,27 @@ public final class GatedMethod {
         this.method = method;
         this.options = options;
         this.statistics = gate.statistics().ofMethod(type.getName() + "." + method.getName());
-        this.failures = new FailureStreak(statistics.name(), options.failAfter());
         var triggers = MethodTriggers.of(type, method);
+        this.isReported = triggers.isScheduled() && options.failAfter() == Options.UNSET;
+        this.failures = isReported
+                ? FailureStreak.reportingTo(gate.session().tasks(), statistics.name())
+                : FailureStreak.failingAfter(statistics.name(), Math.max(0, options.failAfter()));
         boolean scheduled = options.runOnElection() || triggers.isScheduled();
         this.guard = scheduled && !options.concurrent() ? Optional.of(new OverlapGuard()) : Optional.empty();
     }
 
     public Options options() {
         return options;
+    }
+
+    /**
+     * Tells the instance that this process runs the method on a schedule, so that its failures on other replicas keep
+     * counting. Call this before the gate attaches.
+     */
+    public void declareSchedule(BooleanSupplier switchedOff) {
+        if (isReported && !switchedOff.getAsBoolean()) {
+            gate.session().tasks().declare(statistics.name());
+        }
     }
 
     /**

@@ -132,6 +132,7 @@ public final class LeaderGate implements AutoCloseable {
             return ThreadBinding.TERM.run(tasks.get().term(), task);
         } finally {
             tasks.get().exit();
+            session.tasks().failOverIfDue(tasks.get());
         }
     }
 

@@ -73,7 +73,7 @@ public final class LeaderOnlyMethods {
         if (options.runOnElection() && method.getParameterCount() > 0) {
             throw unsupported(method, "runOnElection has no arguments to pass to it. Remove its parameters.");
         }
-        if (options.failAfter() < 0) {
+        if (options.failAfter() < 0 && options.failAfter() != GatedMethod.Options.UNSET) {
             throw unsupported(
                     method, "failAfter is " + options.failAfter() + ". Use a positive number, or 0 to turn it off.");
         }

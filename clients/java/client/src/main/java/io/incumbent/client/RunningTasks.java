@@ -57,6 +57,17 @@ final class RunningTasks {
         warnIfSlow(run);
     }
 
+    /** Fails the term unless a task is running or it is already stopping, and returns whether it did. */
+    boolean failIfIdle() {
+        synchronized (lock) {
+            if (!running.isEmpty() || !term.isActive()) {
+                return false;
+            }
+            term.signalStop(StopCause.FAILED); // Unlike Term.fail, this does not blame the thread's own task.
+            return term.hasFailed();
+        }
+    }
+
     void awaitAll() throws InterruptedException {
         synchronized (lock) {
             while (!running.isEmpty()) {

@@ -23,6 +23,8 @@ public final class Session implements AutoCloseable {
     /** Empty if a framework has not opened its session yet. */
     private volatile Optional<SessionThread> thread = Optional.empty();
 
+    private final ScheduledTasks tasks = new ScheduledTasks();
+
     Session() {}
 
     public static Builder builder() {
@@ -59,10 +61,14 @@ public final class Session implements AutoCloseable {
         }
     }
 
+    ScheduledTasks tasks() {
+        return tasks;
+    }
+
     /** Does nothing if the session is open. A closed session can be opened again. */
     synchronized void open(SessionSettings settings, Work.Callbacks callbacks) {
         if (thread.isEmpty() || thread.get().isClosing()) {
-            thread = Optional.of(settings.newThread(callbacks));
+            thread = Optional.of(settings.newThread(callbacks, tasks));
             thread.ifPresent(SessionThread::open);
         }
     }

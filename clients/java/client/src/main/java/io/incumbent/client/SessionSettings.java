@@ -21,7 +21,7 @@ record SessionSettings(Optional<Path> socket, Optional<String> alwaysActive) {
     }
 
     /** @throws IllegalStateException unless exactly one of the settings is present */
-    SessionThread newThread(Work.Callbacks callbacks) {
+    SessionThread newThread(Work.Callbacks callbacks, ScheduledTasks tasks) {
         var path = path();
         if (isAlwaysActive()) {
             if (path.isPresent()) {
@@ -39,7 +39,7 @@ record SessionSettings(Optional<Path> socket, Optional<String> alwaysActive) {
                     + " development and tests without an instance, set " + ALWAYS_ACTIVE_VARIABLE + "=true, or the"
                     + " application property incumbent.application.always-active in Spring Boot and Quarkus.");
         }
-        return new Connector(path.get(), callbacks);
+        return new Connector(path.get(), callbacks, tasks);
     }
 
     private Optional<Path> path() {

@@ -9,6 +9,8 @@
  *       the terms from the instance, and {@code AlwaysActive} generates them without one.
  *   <li>{@code LeaderGate}, {@code RunningTasks} and {@code GatedMethod} implement {@code @LeaderOnly} and the events,
  *       without depending on a framework.
+ *   <li>{@code ScheduledTasks} and {@code TaskReporter} report the scheduled methods that keep failing, and
+ *       {@code SelfCalls} finds the calls that bypass the annotation.
  *   <li>{@code Fence}, {@code FencedWork} and {@code Transactions} check the term before a commit. Plain JDBC, Spring
  *       and JTA each have an implementation.
  * </ul>

@@ -70,6 +70,15 @@ class GatedMethods {
         }
     }
 
+    /** Call this once the scheduler has started. */
+    void declareSchedules() {
+        methods.forEach((key, gated) -> gated.declareSchedule(() -> isSwitchedOff(key.method())));
+    }
+
+    private boolean isSwitchedOff(Method method) {
+        return schedules.stream().anyMatch(it -> it.isSwitchedOff(method));
+    }
+
     /** Returns false if the application has no use for the gate's session, because it works with one of its own. */
     boolean needsSession() {
         return hasLeaderOnlyBeans
@@ -110,7 +119,7 @@ class GatedMethods {
             if (gated.options().runOnElection()) {
                 gated.callOnElection(
                         type.getName() + "." + method.getName(),
-                        () -> schedules.stream().anyMatch(it -> it.isSwitchedOff(method)),
+                        () -> isSwitchedOff(method),
                         () -> calls.invoke(bean, method));
             }
         } else if (onClass.isPresent() && LeaderOnlyMethods.isTriggered(type, method)) {

@@ -1,5 +1,6 @@
 package io.incumbent.quarkus;
 
+import io.incumbent.client.GatedMethod;
 import jakarta.enterprise.util.Nonbinding;
 import jakarta.interceptor.InterceptorBinding;
 import java.lang.annotation.Documented;
@@ -46,9 +47,13 @@ public @interface LeaderOnly {
 
     /**
      * After how many consecutive exceptions of this method the session reports a failure, so that another replica can
-     * take over. The default, 0, means never. A normal return or a new term resets the count. Exceptions do not count
-     * after the stop has been signaled, or if the fence rejected a stale term. The caller receives every exception.
+     * take over. 0 means never. A normal return or a new term resets the count. Exceptions do not count after the stop
+     * has been signaled, or if the fence rejected a stale term. The caller receives every exception.
+     *
+     * <p>If this is not set, three consecutive exceptions of a {@code @Scheduled} method degrade the group until the
+     * method succeeds. They also cause one failover per process, as soon as no leader-only method is running. The
+     * exceptions of other methods have no effect.
      */
     @Nonbinding
-    int failAfter() default 0;
+    int failAfter() default GatedMethod.Options.UNSET;
 }

@@ -33,6 +33,7 @@ class SessionLifecycle {
     }
 
     void attach(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event, Config config) {
+        methods.declareSchedules();
         Function<String, Optional<String>> properties = key -> config.getOptionalValue(key, String.class);
         if (methods.needsSession() || LeaderGate.isConfigured(properties)) {
             methods.gate().attachWithProperties(properties);

@@ -11,6 +11,7 @@ import io.incumbent.client.TermStarted;
 import io.incumbent.client.TermStopping;
 import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.RealInstance;
+import io.incumbent.client.testing.Sql;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.scheduler.Scheduled;
 import io.quarkus.test.junit.QuarkusTest;
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -124,6 +126,9 @@ class LeaderOnlyTest {
     @Inject
     Purge purge;
 
+    @Inject
+    DataSource dataSource;
+
     @Test
     void repeatedExceptionsFailTheTerm() {
         long number = RealInstance.awaitTerm(session).number();
@@ -139,6 +144,17 @@ class LeaderOnlyTest {
     @Test
     void callFromTheSameBeanIsIntercepted() {
         assertThat(RealInstance.awaitTerm(job::callItself).number()).isPositive();
+    }
+
+    @Test
+    void instanceStoresTheSchedulesThatAreOn() {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            try (var connection = dataSource.getConnection()) {
+                assertThat(Sql.query(connection, "SELECT coalesce(work_tasks::text, '') FROM instance_metadata"))
+                        .contains("Job.run", "Purge.switchedOn")
+                        .doesNotContain("Purge.switchedOff", "Job.query");
+            }
+        });
     }
 
     @Test

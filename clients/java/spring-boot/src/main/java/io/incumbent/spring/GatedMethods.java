@@ -70,6 +70,7 @@ final class GatedMethods {
             }
             for (var method : annotated) {
                 var gated = get(type.get(), method);
+                gated.declareSchedule(() -> JobSchedules.isSwitchedOff(beans, method));
                 if (gated.options().runOnElection()) {
                     gated.callOnElection(
                             name + "." + method.getName(),

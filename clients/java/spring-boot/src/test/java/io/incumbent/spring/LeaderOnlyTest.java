@@ -16,6 +16,7 @@ import jakarta.jms.TextMessage;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,18 @@ class LeaderOnlyTest {
         void finishRun() {
             mayReturn.countDown();
         }
+    }
+
+    static class BrokenJob {
+        @LeaderOnly
+        @Scheduled(fixedDelay = 10)
+        void run() {
+            throw new IllegalStateException("broken");
+        }
+
+        @LeaderOnly
+        @Scheduled(cron = Scheduled.CRON_DISABLED)
+        void switchedOff() {}
     }
 
     static class AsynchronousJob {
@@ -205,6 +218,24 @@ class LeaderOnlyTest {
             job.finishRun();
             peer.expect(CLOSED);
             shutdown.get();
+        }
+    }
+
+    @Test
+    void scheduledMethodThatKeepsThrowingIsReported(@TempDir Path directory) throws Exception {
+        var socket = directory.resolve("s");
+        var task = "TASK " + BrokenJob.class.getName() + ".run";
+        try (var _ = new SpringApplication(Application.class, BrokenJob.class)
+                        .run("--incumbent.application.socket=" + socket);
+                var instance = new ScriptedInstance(socket);
+                var peer = instance.acceptWith("failures tasks")) {
+            peer.expect(task).send("OK").expect("IDLE").send("RUN 7 " + PERIOD);
+            var requests = new ArrayList<String>();
+            for (var request = peer.read(); !request.equals("FAILED 7"); request = peer.read()) {
+                requests.add(request);
+                peer.send(request.startsWith("TASK") ? "OK" : "RUN 7 " + PERIOD);
+            }
+            assertThat(requests).containsOnlyOnce(task + " failing");
         }
     }
 
