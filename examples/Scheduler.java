@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
  */
 public class Scheduler {
 
+    /** The election group of the instances. */
+    static final String GROUP = "shop";
+
     interface Job {
         void run(Connection connection) throws Exception;
     }
@@ -35,11 +38,12 @@ public class Scheduler {
     /** Replaces the lock with a fenced transaction, which commits only if the term is still current. */
     void runFenced(long term, Job job) {
         try (var connection = DriverManager.getConnection(jdbcUrl);
-                var fence = connection.prepareStatement("SELECT incumbent.incumbent_fence('default', ?)")) {
+                var fence = connection.prepareStatement("SELECT incumbent.incumbent_fence(?, ?)")) {
             connection.setAutoCommit(false);
             job.run(connection);
             // Call the fence last. It protects the earlier writes too, and allows only 2 seconds until the commit.
-            fence.setLong(1, term);
+            fence.setString(1, GROUP);
+            fence.setLong(2, term);
             fence.execute();
             connection.commit();
             System.out.println("job completed (term " + term + ")");

@@ -1,10 +1,10 @@
-"""Runs on only one host at a time. Usage: incumbent run -- python3 examples/bot.py"""
+"""Runs on only one host at a time. Usage: incumbent run --group bot -- python3 examples/bot.py"""
 import os
 import signal
 import sys
 import time
 
-term = os.environ.get("INCUMBENT_TERM") or sys.exit("Usage: incumbent run -- python3 examples/bot.py")
+term = os.environ.get("INCUMBENT_TERM") or sys.exit("Usage: incumbent run --group bot -- python3 examples/bot.py")
 stopping = False
 
 def stop(*_):

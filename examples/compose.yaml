@@ -24,6 +24,8 @@ services:
       INCUMBENT_DATABASE_URL: ${INCUMBENT_DATABASE_URL:?export it; see docs/operations/installation.md}
       INCUMBENT_DATABASE_PASSWORD: ${INCUMBENT_DATABASE_PASSWORD:?export it; see docs/operations/installation.md}
       INCUMBENT_REDIS_HOSTS: ${INCUMBENT_REDIS_HOSTS:?export it; see docs/operations/installation.md}
+      # Each service needs its own name. Keep the name of a running group, because a new one elects a second leader.
+      INCUMBENT_ELECTION_GROUP: ${INCUMBENT_ELECTION_GROUP:-webhooks}
       INCUMBENT_DISPATCH_URL: http://localhost:${APPLICATION_PORT:-3000}/
       # An instance is eligible for election only while its application is healthy.
       INCUMBENT_APPLICATION_HEALTH_URL: http://localhost:${APPLICATION_PORT:-3000}/

@@ -26,6 +26,7 @@ x-instance: &instance
   <<: *program
   environment:
     <<: *database
+    INCUMBENT_ELECTION_GROUP: trial
     INCUMBENT_REDIS_HOSTS: redis://redis:6379
     # Authentication is disabled for evaluation only. In production, use `bearer` or `standard-webhooks`.
     INCUMBENT_SIGNALS_AUTHENTICATION: none

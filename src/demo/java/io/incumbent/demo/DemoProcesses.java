@@ -43,6 +43,7 @@ final class DemoProcesses {
         this.logs = logs;
         environment.putAll(options.electionEnvironment());
         environment.putAll(Map.of(
+                "INCUMBENT_ELECTION_GROUP", "demo",
                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                 "INCUMBENT_DISPATCH_AUTHENTICATION", "none",
                 "INCUMBENT_DISPATCH_URL", "http://127.0.0.1:" + options.ports().target() + "/orders"));

@@ -30,6 +30,7 @@ final class AotCache {
     /** The training run does not need the stores, so it points at closed ports and cannot affect a running server. */
     private static final Map<String, String> TRAINING_ENVIRONMENT = Map.of(
             "INCUMBENT_DATABASE_URL", "jdbc:postgresql://127.0.0.1:1/none",
+            "INCUMBENT_ELECTION_GROUP", "training",
             "INCUMBENT_REDIS_HOSTS", "redis://127.0.0.1:1",
             "QUARKUS_HTTP_HOST", "127.0.0.1",
             "QUARKUS_HTTP_PORT", "0",

@@ -114,6 +114,11 @@ final class InstanceCluster implements AutoCloseable {
         return new InstanceCluster(merged, wrapper);
     }
 
+    /** Creates a cluster whose processes have a group only if their own settings or arguments name one. */
+    static InstanceCluster withoutGroup(Map<String, String> environment) throws IOException {
+        return new InstanceCluster(environment, List.of());
+    }
+
     /** Creates a cluster with the {@link #stableEnvironment} and its own migrated database on the shared server. */
     static InstanceCluster stable(RedisServer redis, Map<String, String> settings, String... wrapper)
             throws IOException {

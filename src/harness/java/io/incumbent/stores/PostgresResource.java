@@ -1,11 +1,15 @@
 package io.incumbent.stores;
 
+import io.incumbent.platform.config.TestConfig;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Provides an empty PostgreSQL database for a Quarkus test, and injects the {@link PostgresServer} into its fields. */
+/**
+ * Provides an empty PostgreSQL database and a group name for a Quarkus test, and injects the {@link PostgresServer}
+ * into its fields.
+ */
 public final class PostgresResource implements QuarkusTestResourceLifecycleManager {
 
     private @Nullable PostgresServer server;
@@ -15,6 +19,7 @@ public final class PostgresResource implements QuarkusTestResourceLifecycleManag
         var started = PostgresServer.start();
         server = started;
         return Map.of(
+                "incumbent.election.group", TestConfig.GROUP,
                 "incumbent.database.url", started.newDatabase(),
                 "incumbent.database.username", started.user());
     }

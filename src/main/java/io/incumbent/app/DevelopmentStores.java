@@ -13,7 +13,8 @@ import java.util.Map;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * Starts embedded stores in development mode, as Quarkus Dev Services would, but without a container engine.
+ * Starts embedded stores in development mode, as Quarkus Dev Services would, but without a container engine. It also
+ * names the group. A {@code %dev} property would do that in production too, wherever a profile is called "dev".
  *
  * <p>Each store runs in a child process, because the servers are test dependencies. It stops when this JVM exits. Its
  * URL is kept in a system property, so that the store and its data survive a live reload.
@@ -38,7 +39,9 @@ public final class DevelopmentStores implements ConfigSourceFactory {
                 urls.put(key, startOnce(key, store));
             }
         });
-        return List.of(new PropertiesConfigSource(urls, "embedded stores", ORDINAL));
+        return List.of(
+                new PropertiesConfigSource(urls, "embedded stores", ORDINAL),
+                new PropertiesConfigSource(Map.of("incumbent.election.group", "dev"), "development mode", ORDINAL));
     }
 
     private static String startOnce(String key, String store) {

@@ -8,6 +8,7 @@ import io.incumbent.election.routing.RoutingConfig;
 import io.incumbent.election.routing.RoutingSettings;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.InstanceConfig;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.probe.Probe;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
@@ -40,8 +41,16 @@ public class Checklist {
             ApplicationConfig application,
             AccessConfig access,
             ElectionConfig election,
+            InstanceIdentity identity,
             Vertx vertx) {
         this.ports = ports;
+        if (!identity.hasGroup()) {
+            // This is not a warning, because a file that several systemd units share must not name a group.
+            checks.add(SingleCheck.skipped(
+                    "config.group",
+                    "No group is named, so an instance starts only if its unit or command line names one."
+                            + " Specify --group to check that group."));
+        }
         checks.addAll(stores.checks());
         checks.addAll(targets.checks());
         checks.add(HealthSettings.of(application, election.renewInterval(), /* program= */ Optional.empty(), vertx)

@@ -35,7 +35,7 @@ public class PortChecks {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Config config;
-    private final String group;
+    private final InstanceIdentity identity;
     private final ServerTls tls;
 
     /** A port that an instance listens on. {@code server} is the prefix of the server's settings. */
@@ -44,7 +44,7 @@ public class PortChecks {
     PortChecks(Config config, InstanceIdentity identity, ServerTls tls) {
         this.tls = tls;
         this.config = config;
-        this.group = identity.group();
+        this.identity = identity;
     }
 
     /** Returns the servers that an instance would start. Call this before they are disabled for this process. */
@@ -133,7 +133,11 @@ public class PortChecks {
         }
         return get(endpoint, host, port, "/leadership")
                 .flatMap(Listener::instance)
-                .map(instance -> instance.group().equals(group) ? inUse : usedByOtherGroup(endpoint, port, instance));
+                .map(instance -> isOfOtherGroup(instance) ? usedByOtherGroup(endpoint, port, instance) : inUse);
+    }
+
+    private boolean isOfOtherGroup(Listener.Instance instance) {
+        return identity.hasGroup() && !instance.group().equals(identity.group());
     }
 
     private static Result usedByOtherGroup(Endpoint endpoint, int port, Listener.Instance instance) {

@@ -1,6 +1,6 @@
 package io.incumbent.cli;
 
-import io.incumbent.cli.client.ElectionSource;
+import io.incumbent.cli.client.ElectionDatabase;
 import io.incumbent.run.options.ProgramOptions;
 import java.util.function.ToIntFunction;
 
@@ -32,10 +32,10 @@ public sealed interface Action {
     record Check(boolean json, boolean showDefaults) implements Action {}
 
     /** Runs a command through PostgreSQL, because no local instance of the group serves HTTP. */
-    record QueryDatabase(ToIntFunction<ElectionSource> command) implements Action {}
+    record QueryDatabase(ToIntFunction<ElectionDatabase> command) implements Action {}
 
     /** Runs a command that first checks whether the local instance has a heartbeat in the configured database. */
-    record VerifyInstance(ToIntFunction<ElectionSource> command) implements Action {}
+    record VerifyInstance(ToIntFunction<ElectionDatabase> command) implements Action {}
 
     /** Looks up the local instance's health in PostgreSQL, because no instance of the group serves health probes. */
     record QueryHealth(boolean observerResponds) implements Action {}

@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import io.incumbent.cli.client.ApiClient;
 import io.incumbent.cli.client.CommandFailure;
+import io.incumbent.cli.client.ElectionDatabase;
 import io.incumbent.cli.client.ElectionSource;
 import io.incumbent.cli.client.InstanceNames;
 import io.incumbent.cli.client.LocalInstance;
@@ -17,7 +18,6 @@ import io.incumbent.cli.syntax.Invocation;
 import io.incumbent.cli.syntax.Options;
 import io.incumbent.platform.logging.LogText;
 import java.util.List;
-import java.util.Map;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.ParameterException;
 
@@ -39,7 +39,11 @@ record CommandTarget(Invocation invocation) {
                 return new Action.VerifyInstance(reportingErrors(this::verifyAndRun));
             }
             if (listener instanceof Listener.Unusable unusable && isNoInstance(unusable) && canUseDatabase()) {
-                return new Action.QueryDatabase(reportingErrors(this::runWithoutInstance));
+                if (invocation.command().group == Command.Group.MANAGE) {
+                    requireGroupName();
+                    LocalInstance.requireIndependenceOfWorkingDirectory();
+                }
+                return new Action.QueryDatabase(reportingErrors(this::runOnDatabase));
             }
         }
         return new Action.Exit(runOverHttp(clients));
@@ -59,7 +63,7 @@ record CommandTarget(Invocation invocation) {
     }
 
     /** Wraps a command that runs after Quarkus has started, and therefore outside the {@link Dispatcher}. */
-    private ToIntFunction<ElectionSource> reportingErrors(ToIntFunction<ElectionSource> command) {
+    private ToIntFunction<ElectionDatabase> reportingErrors(ToIntFunction<ElectionDatabase> command) {
         return database -> {
             try {
                 return command.applyAsInt(database);
@@ -72,18 +76,22 @@ record CommandTarget(Invocation invocation) {
         };
     }
 
-    private int runWithoutInstance(ElectionSource database) {
-        if (invocation.command().group == Command.Group.MANAGE) {
-            LocalInstance.requireIndependenceOfWorkingDirectory(database.group());
+    /** A change never falls back to the only group in the database, which need not be the one that the user means. */
+    private static void requireGroupName() {
+        if (LocalInstance.group().isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.UNREACHABLE,
+                    "no local instance with these database settings responded over HTTP. To make this change through"
+                            + " PostgreSQL, specify the group with --group. Otherwise, specify an instance with"
+                            + " --url.");
         }
-        return runOnDatabase(database);
     }
 
     /** Uses the local instance only if its heartbeat shows that it uses this very database, and not a copy. */
-    private int verifyAndRun(ElectionSource database) {
+    private int verifyAndRun(ElectionDatabase database) {
         var clients = ApiClient.all(invocation);
         var id = clients.getFirst().leadership().path("instance").asText();
-        if (new InstanceNames(database.instances(Map.of())).hasHeartbeat(id)) {
+        if (new InstanceNames(database.instancesOf(clients.getFirst().group())).hasHeartbeat(id)) {
             return runOverHttp(clients);
         }
         if (canUseDatabase()) {
@@ -113,6 +121,7 @@ record CommandTarget(Invocation invocation) {
         if (invocation.command().group == Command.Group.INSPECT) {
             return new InspectCommands(invocation).run(database);
         }
+        requireGroupName();
         var _ = database.status(); // Fails if the group does not exist.
         return new OperatorCommands(invocation, database).run();
     }

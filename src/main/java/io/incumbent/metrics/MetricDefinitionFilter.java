@@ -1,5 +1,6 @@
 package io.incumbent.metrics;
 
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
@@ -10,6 +11,7 @@ import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -35,11 +37,9 @@ class MetricDefinitionFilter implements MeterFilter {
     private final Tag group;
     private final RunMode runMode;
 
-    MetricDefinitionFilter(
-            @ConfigProperty(name = "incumbent.election.group", defaultValue = "default") String group,
-            RunMode runMode) {
+    MetricDefinitionFilter(@ConfigProperty(name = "incumbent.election.group") Optional<String> group, RunMode runMode) {
         this.runMode = runMode;
-        this.group = Tag.of("group", group);
+        this.group = Tag.of("group", group.orElse(InstanceIdentity.NO_GROUP));
     }
 
     /** Drops Incumbent's metrics in an observer, which would otherwise look like a group without a leader. */

@@ -74,9 +74,31 @@ class GroupSelectionTest {
         assertOnlyIdentified();
     }
 
-    @Test
-    void settingsWithoutGroupMeanDefaultGroup() throws IOException {
-        assertThat(run("", "pause").action()).isInstanceOf(Action.QueryDatabase.class);
+    @ParameterizedTest
+    @ValueSource(strings = {"", " "})
+    void settingsWithoutGroupSelectGroupOfLocalInstance(String group) throws IOException {
+        listener.respond("/leadership/pause", "{}");
+
+        assertThat(run(group, "pause").out()).startsWith("Group: shop\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"step-down", "transfer a", "pause", "resume", "cordon a", "uncordon a"})
+    void changeThroughDatabaseRequiresGroupName(String line) throws IOException {
+        listener.respond("/leadership", 404, "{}");
+
+        var result = run("", line);
+
+        assertThat(result.action()).isEqualTo(new Action.Exit(3));
+        assertThat(result.err()).contains("specify the group with --group");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "instances", "history"})
+    void queryThroughDatabaseNeedsNoGroupName(String line) throws IOException {
+        listener.respond("/leadership", 404, "{}");
+
+        assertThat(run("", line).action()).isInstanceOf(Action.QueryDatabase.class);
     }
 
     @ParameterizedTest

@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 final class IntentionalChanges {
 
     private static final Set<String> ENTRIES = Set.of(
+            // Two services without a name shared one election, and received each other's webhooks.
+            "incumbent.election.group=default",
             // The window dropped the second "on" of "on", "off" and "on". Only retries of failed requests now match.
             "incumbent.signals.body-window=5m");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.config.RunMode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MetricDefinitionFilterTest {
@@ -12,7 +13,7 @@ class MetricDefinitionFilterTest {
 
     @Test
     void addsGroupAndTargetTags() {
-        registry.config().meterFilter(new MetricDefinitionFilter("orders", RunMode.SERVE));
+        registry.config().meterFilter(new MetricDefinitionFilter(Optional.of("orders"), RunMode.SERVE));
 
         assertThat(registry.counter("incumbent.beats").getId().getTags()).hasToString("[tag(group=orders)]");
         for (var name : new String[] {"incumbent.deliveries", "incumbent.delivery.held", "incumbent.dispatch.dead"}) {

@@ -136,6 +136,7 @@ class ArtifactSmokeTest {
      */
     private Map<String, String> instanceSettings(Map<String, String> stores) {
         var settings = new HashMap<>(stores);
+        settings.put("INCUMBENT_ELECTION_GROUP", "smoke");
         settings.put("INCUMBENT_SCHEMA_MODE", "external");
         settings.put("INCUMBENT_SOURCES_GITHUB_SCHEME", "github");
         // A launcher or entry point that loses variables with dots in their names makes the startup fail.

@@ -75,6 +75,8 @@ class OldCpuTest {
 
     private static Map<String, String> settings(RedisServer redis, HttpReceiver target) throws Exception {
         return Map.of(
+                "INCUMBENT_ELECTION_GROUP",
+                "old-cpu",
                 "INCUMBENT_DATABASE_URL",
                 PostgresServer.shared().newDatabase(),
                 "INCUMBENT_DATABASE_USERNAME",

@@ -66,7 +66,7 @@ class FencedExamplesTest {
                 Map.of(
                         "INCUMBENT_DATABASE_URL", setup.url(),
                         "INCUMBENT_REDIS_HOSTS", redis.url(),
-                        "INCUMBENT_ELECTION_GROUP", "default")));
+                        "INCUMBENT_ELECTION_GROUP", "shop")));
         cluster.start();
     }
 

@@ -43,6 +43,7 @@ class StoppedLogReaderTest {
                 var environment =
                         new HashMap<>(InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis));
                 environment.putAll(Map.of(
+                        "INCUMBENT_ELECTION_GROUP", "logs",
                         "QUARKUS_HTTP_ACCESS_LOG_ENABLED", "true",
                         "INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR", "0s"));
                 var instance = InstanceProcess.start(

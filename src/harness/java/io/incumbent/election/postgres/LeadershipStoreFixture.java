@@ -24,6 +24,7 @@ import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.election.wiring.InstanceConfig;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
@@ -96,7 +97,11 @@ public final class LeadershipStoreFixture {
                         pool, readBackDataSource, new SearchPath(Optional.empty()), trafficPool, timing, syncMeters),
                 trafficPool,
                 ElectionSettings.identity(
-                        election, TestConfig.of(InstanceConfig.class, settings), "1", RandomGenerator.getDefault()),
+                        election,
+                        TestConfig.of(InstanceConfig.class, settings),
+                        RunMode.SERVE,
+                        "1",
+                        RandomGenerator.getDefault()),
                 timing,
                 election.leaseStore(),
                 TestConfig.of(InstanceHeartbeatConfig.class, settings),

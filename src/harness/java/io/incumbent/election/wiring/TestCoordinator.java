@@ -37,6 +37,7 @@ import io.incumbent.election.store.SyncMeters;
 import io.incumbent.election.store.Threads;
 import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ChannelListener;
 import io.incumbent.platform.database.connection.ConnectionPool;
@@ -107,7 +108,7 @@ public final class TestCoordinator implements AutoCloseable {
         var beans = new CoordinatorBeans(config);
         var timing = ElectionSettings.timing(config);
         Ticker ticker = System::nanoTime;
-        identity = beans.identity(instance, "1.2.3", random);
+        identity = beans.identity(instance, RunMode.SERVE, "1.2.3", random);
         electionPool = pool(databaseUrl, DataSourceImplementation.AGROAL, 3);
         readBackDataSource = pool(databaseUrl, DataSourceImplementation.AGROAL_POOLLESS, 3);
         trafficPool = pool(databaseUrl, DataSourceImplementation.AGROAL, 40);

@@ -11,6 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Builds configuration mappings from key-value pairs, the same way the application does. */
 public final class TestConfig {
 
+    /** The election group of a test that names none. */
+    public static final String GROUP = "default";
+
     /** Mappings are immutable, and building one searches the class path. */
     private static final Map<List<Object>, Object> MAPPINGS = new ConcurrentHashMap<>();
 
@@ -63,7 +66,7 @@ public final class TestConfig {
                 .withMapping(mapping)
                 .addDiscoveredConverters()
                 .withMappingIgnore("**")
-                .withDefaultValues(values)
+                .withDefaultValues(merged(Map.of("incumbent.election.group", GROUP), values))
                 .build();
     }
 

@@ -8,13 +8,10 @@ import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.election.history.PostgresLeadershipQueries;
 import io.incumbent.election.status.StatusReader;
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.webhook.query.PostgresSignalQueries;
 import io.incumbent.webhook.query.SignalQueries;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,7 +19,6 @@ import java.util.Optional;
  * Produces the responses of the status endpoints from PostgreSQL alone, for a process that does not take part in the
  * election. Every method throws {@link DatabaseUnavailableException} if PostgreSQL does not respond.
  */
-@Singleton
 public final class DatabaseOnlyStatus {
 
     private final StatusReader reader;
@@ -30,19 +26,12 @@ public final class DatabaseOnlyStatus {
     private final String group;
     private final ObjectMapper json;
 
-    @Inject
-    DatabaseOnlyStatus(
-            LeadershipQueries queries, SignalQueries signalQueries, InstanceIdentity identity, ObjectMapper json) {
-        this(queries, signalQueries, identity.group(), json);
-    }
-
     /** Creates the responses for the group of the given runner. */
     public DatabaseOnlyStatus(QueryRunner runner, ObjectMapper json) {
         this(new PostgresLeadershipQueries(runner), new PostgresSignalQueries(runner), runner.group(), json);
     }
 
-    private DatabaseOnlyStatus(
-            LeadershipQueries queries, SignalQueries signalQueries, String group, ObjectMapper json) {
+    DatabaseOnlyStatus(LeadershipQueries queries, SignalQueries signalQueries, String group, ObjectMapper json) {
         this.reader = new StatusReader(queries, /* localState= */ Optional::empty);
         this.signalQueries = signalQueries;
         this.group = group;

@@ -10,14 +10,17 @@ import io.incumbent.api.http.QueryParams;
 import io.incumbent.api.operator.DatabaseOnlyOperator;
 import io.incumbent.api.status.DatabaseOnlyStatus;
 import io.incumbent.cli.client.CommandFailure;
-import io.incumbent.cli.client.ElectionSource;
+import io.incumbent.cli.client.ElectionDatabase;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.election.OperatorAction;
+import io.incumbent.election.history.AllGroupsQuery;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
+import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.logging.LogText;
 import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
@@ -32,35 +35,65 @@ import java.util.function.Supplier;
  */
 @Singleton
 @Unremovable
-public class DatabaseElectionSource implements ElectionSource {
+public class DatabaseElectionSource implements ElectionDatabase {
 
-    private final DatabaseOnlyStatus database;
+    private static final int MAX_LISTED_GROUPS = 5;
+
+    private final QueryRunner runner;
     private final DatabaseOnlyOperator operator;
-    private final InstanceIdentity identity;
     private final DatabaseErrorMessage errors;
     private final ObjectMapper json;
 
+    /** Empty until the first query, if the settings name no group. */
+    private Optional<String> group;
+
     DatabaseElectionSource(
-            DatabaseOnlyStatus database,
+            QueryRunner runner,
             DatabaseOnlyOperator operator,
             InstanceIdentity identity,
             DatabaseErrorMessage errors,
             ObjectMapper json) {
-        this.database = database;
+        this.runner = runner;
         this.operator = operator;
-        this.identity = identity;
+        this.group = identity.hasGroup() ? Optional.of(identity.group()) : Optional.empty();
         this.errors = errors;
         this.json = json;
     }
 
     @Override
     public String group() {
-        return identity.group();
+        if (group.isEmpty()) {
+            group = Optional.of(findOnlyGroup());
+        }
+        return group.get();
+    }
+
+    private String findOnlyGroup() {
+        var names = query(() -> AllGroupsQuery.names(runner));
+        if (names.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.UNREACHABLE,
+                    "this database lists no group. Use the same settings as the instance, or specify --group or"
+                            + " --url.");
+        }
+        if (names.size() > 1) {
+            var listed = names.size() > MAX_LISTED_GROUPS ? "see 'incumbent groups'" : String.join(", ", names);
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "this database has %d groups (%s). Specify one with --group."
+                            .formatted(names.size(), LogText.oneLine(listed)));
+        }
+        return names.getFirst();
+    }
+
+    private DatabaseOnlyStatus statusOf(String name) {
+        return new DatabaseOnlyStatus(runner.forGroup(name), json);
     }
 
     /** Fails if there is no trace of the group, which usually means that the settings are not the instance's. */
     @Override
     public JsonNode status() {
+        var database = statusOf(group());
         var status = query(database::status);
         if (status.path("instances").isEmpty()
                 && !status.hasNonNull("job")
@@ -92,13 +125,18 @@ public class DatabaseElectionSource implements ElectionSource {
 
     @Override
     public JsonNode instances(Map<String, String> parameters) {
-        return query(() -> database.instances(parse(parameters).staleAfter()));
+        return query(() -> statusOf(group()).instances(parse(parameters).staleAfter()));
+    }
+
+    @Override
+    public JsonNode instancesOf(String name) {
+        return query(() -> statusOf(name).instances(Optional.empty()));
     }
 
     @Override
     public JsonNode history(Map<String, String> parameters) {
         var params = parse(parameters);
-        return query(() -> database.history(params.historyFilter(), params.limit()));
+        return query(() -> statusOf(group()).history(params.historyFilter(), params.limit()));
     }
 
     private static QueryParams parse(Map<String, String> parameters) {
@@ -106,7 +144,7 @@ public class DatabaseElectionSource implements ElectionSource {
                 parameters.entrySet().stream().collect(toMap(Map.Entry::getKey, entry -> List.of(entry.getValue()))));
     }
 
-    private JsonNode query(Supplier<JsonNode> query) {
+    private <T> T query(Supplier<T> query) {
         try {
             return query.get();
         } catch (ProblemException e) {
@@ -114,10 +152,10 @@ public class DatabaseElectionSource implements ElectionSource {
         } catch (DatabaseUnavailableException e) {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
-                    ("no local instance of group '%s' with these database settings responded over HTTP, and PostgreSQL"
+                    ("no local instance%s with these database settings responded over HTTP, and PostgreSQL"
                                     + " could not be queried instead. Use the same settings as the instance or"
                                     + " 'incumbent run', or specify --url. Cause: %s")
-                            .formatted(group(), explain(e)));
+                            .formatted(group.map(" of group '%s'"::formatted).orElse(""), explain(e)));
         }
     }
 

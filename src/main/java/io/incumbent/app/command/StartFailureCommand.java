@@ -28,7 +28,7 @@ public class StartFailureCommand {
     }
 
     public int run(JobOptions job, int exitCode) {
-        if (database.tryOnce()) {
+        if (identity.hasGroup() && database.tryOnce()) {
             new JobMonitoring(connections, identity, job, ProcessAge::get).recordStartFailure(exitCode);
         }
         return exitCode;

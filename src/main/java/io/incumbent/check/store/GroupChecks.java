@@ -41,6 +41,9 @@ record GroupChecks(InstanceIdentity identity, Timing timing) {
             Optional<String> renewInterval) {}
 
     List<Result> run(Connection connection) throws SQLException {
+        if (!identity.hasGroup()) {
+            return List.of(Result.skipped(INSTANCES, "No group is named."));
+        }
         var all = Sql.query(
                 connection,
                 SELECT_RUNNING,

@@ -13,6 +13,7 @@ import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.election.redis.client.RedisConfig;
 import io.incumbent.election.redis.client.RedisErrorMessage;
 import io.incumbent.election.redis.client.RedisFailure;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class RedisChecks implements Check {
         try {
             permissions().forEach(results);
         } catch (RuntimeException e) {
-            results.accept(failure(PERMISSIONS, e));
+            results.accept(isDenied(e) && !hasGroup() ? deniedWithoutGroup() : failure(PERMISSIONS, e));
         }
         results.accept(checkIfPermitted(WRITES, this::writes));
         results.accept(checkIfPermitted(LEASE, this::lease));
@@ -135,10 +136,11 @@ final class RedisChecks implements Check {
         }
         var results = new ArrayList<Result>();
         if (!commands.denied().isEmpty()) {
-            results.add(unavailable(
-                    commands.denied(),
-                    "The user may not run these commands on the group's keys or channel",
-                    RedisErrorMessage.PERMISSION_ADVICE));
+            var problem = "The user may not run these commands on the group's keys or channel";
+            results.add(
+                    hasGroup()
+                            ? unavailable(commands.denied(), problem, RedisErrorMessage.PERMISSION_ADVICE)
+                            : deniedWithoutGroup());
         }
         if (!commands.unknown().isEmpty()) {
             results.add(unavailable(
@@ -150,6 +152,18 @@ final class RedisChecks implements Check {
         return results.isEmpty()
                 ? List.of(Result.ok(PERMISSIONS, "The user may use the group's keys and channel."))
                 : results;
+    }
+
+    private boolean hasGroup() {
+        return !keys.equals(RedisKeys.of(InstanceIdentity.NO_GROUP));
+    }
+
+    /** An ACL may allow only the keys of certain groups, so a denial does not show that an instance would fail. */
+    private static Result deniedWithoutGroup() {
+        return Result.warning(
+                PERMISSIONS,
+                "The user lacks a permission, or may use only the keys of certain groups.",
+                "Specify the group with --group to check its keys and channel.");
     }
 
     private static Result unavailable(List<String> commands, String problem, String fix) {
@@ -199,6 +213,9 @@ final class RedisChecks implements Check {
     }
 
     private Result lease() {
+        if (!hasGroup()) {
+            return Result.skipped(LEASE, "No group is named.");
+        }
         var id = databaseId.get();
         if (id.isEmpty()) {
             return Result.skipped(LEASE, "The lease cannot be compared with the database, which could not be read.");

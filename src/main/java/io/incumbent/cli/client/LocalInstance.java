@@ -89,12 +89,13 @@ public final class LocalInstance {
         return new ConfigFiles(Path.of(""), System.getenv());
     }
 
-    /**
-     * Returns the group that the settings select. Returns empty if neither a group nor other instance settings are
-     * present. A command then applies to the local instance, regardless of its group.
-     */
-    static Optional<String> group() {
-        return setting(GROUP_KEY).or(() -> hasInstanceSettings() ? Optional.of("default") : Optional.empty());
+    /** Returns the group that the settings name. Without one, a command applies to a local instance of any group. */
+    public static Optional<String> group() {
+        return group(configFiles());
+    }
+
+    private static Optional<String> group(ConfigFiles files) {
+        return files.setting(GROUP_KEY).filter(name -> !name.isBlank());
     }
 
     /** Returns whether an instance is known to use the database that the settings name, if they name one. */
@@ -114,16 +115,16 @@ public final class LocalInstance {
      * An instance reads the configuration files in its working directory, but {@code incumbent run} ignores them. Fails
      * if such a file selects another group or database, because it is then unclear which election a command is for.
      */
-    public static void requireIndependenceOfWorkingDirectory(String group) {
-        var other = setting(GROUP_KEY).filter(name -> !name.equals(group));
-        if (other.isPresent()) {
+    public static void requireIndependenceOfWorkingDirectory() {
+        var withoutDirectory = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
+        var group = group();
+        if (group.isPresent() && !group.equals(group(withoutDirectory))) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    ("A file in the working directory selects group '%s', but 'incumbent run' ignores that file and"
-                                    + " uses group '%s'. Specify the group with --group, or the file with --config.")
-                            .formatted(other.get(), group));
+                    ("A file in the working directory selects group '%s', but 'incumbent run' ignores that file."
+                                    + " Specify the group with --group, or the file with --config.")
+                            .formatted(group.get()));
         }
-        var withoutDirectory = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
         if (!DatabaseLocation.of(LocalInstance::setting).equals(DatabaseLocation.of(withoutDirectory::setting))) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
@@ -179,14 +180,14 @@ public final class LocalInstance {
             return ProbeResult.NOTHING_OF_THIS_GROUP;
         }
         // If the settings select another group than the observer's, they describe an instance on the same host.
-        var otherGroup = setting(GROUP_KEY)
-                .filter(group -> !group.equals(data.path("group").asText()));
+        var otherGroup =
+                group().filter(group -> !group.equals(data.path("group").asText()));
         return otherGroup.isPresent() ? ProbeResult.NOTHING_OF_THIS_GROUP : ProbeResult.OBSERVER;
     }
 
     /** Returns false if no group is set, because a container's health check lacks the instance's --group option. */
     private static boolean isOfOtherGroup(JsonNode health) {
-        var group = setting(GROUP_KEY);
+        var group = group();
         if (group.isEmpty()) {
             return false;
         }

@@ -14,12 +14,12 @@ public enum Command {
             token) in INCUMBENT_TERM. Everything after the program name is passed to it unchanged. Requires Linux.
 
             This command reads its settings from --config and from environment variables, such as \
-            INCUMBENT_DATABASE_URL, INCUMBENT_REDIS_HOSTS and INCUMBENT_ELECTION_GROUP. It ignores configuration \
-            files in the working directory.
+            INCUMBENT_DATABASE_URL and INCUMBENT_REDIS_HOSTS. It ignores configuration files in the working \
+            directory. Give each program its own group, with --group or INCUMBENT_ELECTION_GROUP.
 
             If the program exits on its own and --restart is not set, Incumbent exits with the same code (except that \
             192 becomes 255), or with 128 + N if the program was killed by OS signal N.""", """
-            incumbent run -- python3 bot.py
+            incumbent run --group bot -- python3 bot.py
             incumbent run --once --group backup --expect-every @daily -- /opt/backup"""),
     CHECK(Group.SETUP, "Check the configuration, the stores and the delivery targets.", """
             This command uses the same settings as an instance. It prints a checklist with a fix for each failure, \
@@ -193,7 +193,8 @@ public enum Command {
 
     static final String DATABASE_FALLBACK = """
             If you do not specify --url and no local instance of the group serves HTTP, as with 'incumbent run' \
-            without --http, this command uses PostgreSQL instead. Use the same settings as that process.""";
+            without --http, this command uses PostgreSQL instead. Use the same settings as that process, \
+            including its group. A command that only reads needs no group if the database has just one.""";
 
     public final Group group;
 

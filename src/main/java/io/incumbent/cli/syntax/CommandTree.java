@@ -31,7 +31,7 @@ public final class CommandTree {
               INCUMBENT_DATABASE_USERNAME   The PostgreSQL role
               INCUMBENT_DATABASE_PASSWORD   Its password
               INCUMBENT_REDIS_HOSTS         Redis or Valkey, such as redis://cache:6379
-              INCUMBENT_ELECTION_GROUP      The group of instances that elect one leader
+              INCUMBENT_ELECTION_GROUP      The name of your service (required)
 
             To run without Redis, set INCUMBENT_ELECTION_LEASE_STORE=postgresql.
 
@@ -40,7 +40,7 @@ public final class CommandTree {
 
             Examples:
               incumbent check --config settings.properties
-              incumbent --config settings.properties
+              incumbent --config settings.properties --group orders
 
             Run 'incumbent help COMMAND' for the options and exit codes of a command.
             For a container health check, use 'incumbent status --quiet'.

@@ -123,7 +123,7 @@ public final class RunOptions {
 
     public static ProgramOptions read(Invocation invocation) {
         if (invocation.arguments().isEmpty()) {
-            throw invocation.usageError("No command specified. Example: incumbent run -- python3 bot.py");
+            throw invocation.usageError("No command specified. Example: incumbent run --group bot -- python3 bot.py");
         }
         boolean mixed = invocation.option(KILL_MODE, String.class).equals(Optional.of("mixed"));
         return new ProgramOptions(

@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,9 +39,20 @@ public final class AllGroupsQuery {
 
     private AllGroupsQuery() {}
 
+    /** Returns the names of the groups that {@link #read} would return, in the same order. */
+    public static List<String> names(QueryRunner runner) {
+        var names = namesOfElections(runner);
+        names.addAll(JobRecord.read(runner, Optional.empty()).keySet());
+        return List.copyOf(names);
+    }
+
+    private static SortedSet<String> namesOfElections(QueryRunner runner) {
+        return new TreeSet<>(runner.query(SELECT_GROUPS, row -> row.getString("group_name")));
+    }
+
     /** Returns the groups by name, each with at most the given number of runs. */
     public static List<Group> read(QueryRunner runner, int maxRuns) {
-        var names = new TreeSet<>(runner.query(SELECT_GROUPS, row -> row.getString("group_name")));
+        var names = namesOfElections(runner);
         var jobs = JobRecord.read(runner, Optional.empty());
         names.addAll(jobs.keySet());
         var snapshots = readSnapshots(runner, EachGroup.named(names));

@@ -3,6 +3,7 @@ package io.incumbent.election.routing;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.PublicRole;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.smallrye.health.api.AsyncHealthCheck;
 import io.smallrye.health.api.HealthGroup;
@@ -39,8 +40,11 @@ class Probes {
         return () -> {
             var response = HealthCheckResponse.named("beat").status(runMode == RunMode.OBSERVE || health.isAlive());
             if (runMode == RunMode.OBSERVE) {
-                response.withData("observer", true)
-                        .withData("group", leadership.state().group());
+                response.withData("observer", true);
+                var group = leadership.state().group();
+                if (!group.equals(InstanceIdentity.NO_GROUP)) {
+                    response.withData("group", group);
+                }
             }
             var stuck = health.stuckLoops();
             if (!stuck.isEmpty()) {

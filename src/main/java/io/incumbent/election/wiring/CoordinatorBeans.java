@@ -29,6 +29,7 @@ import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
 import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.platform.time.SystemTicker;
@@ -97,9 +98,10 @@ final class CoordinatorBeans {
     @Singleton
     InstanceIdentity identity(
             InstanceConfig instance,
+            RunMode mode,
             @ConfigProperty(name = "quarkus.application.version") String version,
             RandomGenerator random) {
-        return ElectionSettings.identity(config, instance, version, random);
+        return ElectionSettings.identity(config, instance, mode, version, random);
     }
 
     @Produces

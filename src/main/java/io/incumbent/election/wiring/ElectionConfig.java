@@ -14,9 +14,11 @@ import java.util.Optional;
 @ConfigMapping(prefix = "incumbent.election")
 public interface ElectionConfig {
 
-    /** The name of the election group, which can contain letters, digits, dots, hyphens, and underscores. */
-    @WithDefault("default")
-    String group();
+    /**
+     * The name of the election group, which an instance needs to start. It can contain letters, digits, dots, hyphens,
+     * and underscores. Use a different name for each service, and the same name on all of its instances.
+     */
+    Optional<String> group();
 
     /** Not supported, and prevents startup. Set {@code incumbent.instance.name} instead. */
     Optional<String> instanceId();

@@ -7,6 +7,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -33,6 +34,13 @@ public record ElectionSettings(
         Duration heartbeatInterval,
         Duration consistencyCheckInterval,
         Optional<Level> leadershipLevel) {
+
+    private static final String GROUP_MISSING = """
+            incumbent.election.group is not set. Name this service's election group with --group or \
+            INCUMBENT_ELECTION_GROUP. An existing installation must keep its current name, which is 'default' only if \
+            none was set, because a new name would elect a second leader. With systemd, set the name for this unit \
+            alone: run 'systemctl edit UNIT', and add Environment=INCUMBENT_ELECTION_GROUP=NAME under [Service]. Do \
+            not set it in /etc/incumbent.env, because that file overrides the groups of the other units""";
 
     static ElectionSettings of(
             InstanceIdentity identity,
@@ -95,11 +103,11 @@ public record ElectionSettings(
     /**
      * Creates the identity of this process, with an ID that is not registered yet.
      *
-     * @throws ConfigurationException if a name would need escaping in a key, a column or a log line, or if an instance
-     *     ID is configured
+     * @throws ConfigurationException if a name would need escaping in a key, a column or a log line, if an instance
+     *     ID is configured, or if a process that joins the election names no group
      */
     public static InstanceIdentity identity(
-            ElectionConfig election, InstanceConfig instance, String version, RandomGenerator random) {
+            ElectionConfig election, InstanceConfig instance, RunMode mode, String version, RandomGenerator random) {
         if (election.instanceId().isPresent()) {
             // Two processes with the same ID could both be the leader in one term.
             throw new ConfigurationException("incumbent.election.instance-id is '"
@@ -109,13 +117,24 @@ public record ElectionSettings(
         }
         var hostname = election.hostname().or(ElectionSettings::systemHostname).orElse("unknown");
         return new InstanceIdentity(
-                ConfigRules.requireValidName("incumbent.election.group", election.group()),
+                group(election, mode),
                 ConfigRules.requireValidName(
                         "incumbent.instance.name", instance.name().orElseGet(() -> instanceNameFrom(hostname))),
                 hostname,
                 version,
                 nonce(random),
                 random);
+    }
+
+    private static String group(ElectionConfig election, RunMode mode) {
+        var name = election.group().filter(text -> !text.isBlank());
+        if (name.isPresent()) {
+            return ConfigRules.requireValidName("incumbent.election.group", name.get());
+        }
+        if (mode.joinsElection()) {
+            throw new ConfigurationException(GROUP_MISSING);
+        }
+        return InstanceIdentity.NO_GROUP;
     }
 
     /**

@@ -12,12 +12,18 @@ import java.util.random.RandomGenerator;
  * {@linkplain #isRegistered registered}. Code that stores the ID or acts under it must wait for the registration and
  * read the ID afterward.
  *
- * @param group the name of the election group
+ * @param group the name of the election group, or {@link #NO_GROUP}
  * @param name the prefix of the instance ID, which need not be unique
  * @param hostname the host or pod that this process runs on
  * @param nonce distinguishes this process from another one that generated the same ID
  */
 public record InstanceIdentity(String group, String name, String hostname, String version, String nonce, Id id) {
+
+    /**
+     * The group of a process that names none, which is allowed only if it does not join the election. It is not a valid
+     * name, so it matches no real group's rows, locks or keys.
+     */
+    public static final String NO_GROUP = "(none)";
 
     /** Holds the instance ID and its registration flag, which are the only mutable parts of the identity. */
     public static final class Id {
@@ -42,6 +48,10 @@ public record InstanceIdentity(String group, String name, String hostname, Strin
         this(group, instance, hostname, version, UUID.randomUUID().toString(), RandomGenerator.getDefault());
         id.instance = instance;
         id.registered = true;
+    }
+
+    public boolean hasGroup() {
+        return !group.equals(NO_GROUP);
     }
 
     /** Generates a new random ID, for example because another process has registered the current one. */

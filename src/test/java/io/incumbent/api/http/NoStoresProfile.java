@@ -13,6 +13,7 @@ import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -55,6 +56,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
     @Override
     public Map<String, String> getConfigOverrides() {
         var settings = new HashMap<>(poolDefaults());
+        settings.put("incumbent.election.group", TestConfig.GROUP);
         settings.putAll(Map.of(
                 // Exclude the production beans, which would otherwise start lease renewals and migrations.
                 "quarkus.arc.exclude-types",
@@ -68,7 +70,6 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.proxy.ProxyBeans",
                         "io.incumbent.proxy.ProxyService",
                         "io.incumbent.app.ServiceLifecycle",
-                        "io.incumbent.api.status.DatabaseOnlyStatus",
                         "io.incumbent.api.observer.**",
                         "io.incumbent.check.**",
                         "io.incumbent.election.wiring.**",

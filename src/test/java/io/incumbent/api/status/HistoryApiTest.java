@@ -14,7 +14,6 @@ import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.api.queue.TestQueue;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.history.LeadershipQueries;
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.stores.NeedsServers;
@@ -168,8 +167,7 @@ class HistoryApiTest {
 
     @Test
     void databaseOnlyStatusMatchesHttpResponses() {
-        var databaseOnly = new DatabaseOnlyStatus(
-                history, new TestQueue(), new InstanceIdentity("orders", "cli", "host", "1"), mapper);
+        var databaseOnly = new DatabaseOnlyStatus(history, new TestQueue(), "orders", mapper);
         var status = new JsonObject(get("/status").extract().asString()).putNull("reportedBy");
         var offline = new JsonObject(databaseOnly.status().toString());
 

@@ -26,7 +26,7 @@ class StartupErrorMessageTest {
             incumbent.election.renew-interval | banana | is 'banana': | 10s or 500ms
             incumbent.election.ttl | 10 | is '10'. Specify a number and a unit | 10s or 500ms
             incumbent.election.redis-outage | panic | is 'panic': | ride-through
-            incumbent.election.group | '' | is empty. Set a value | default
+            incumbent.election.ttl | '' | is empty. Set a value | default
             incumbent.election.tll | 5s | unknown setting | Did you mean incumbent.election.ttl?
             incumbent.routing | banana | is 'banana': | endpointslice
             incumbent.redis.hosts | http:/x | is 'http:/x': | redis://host:6379

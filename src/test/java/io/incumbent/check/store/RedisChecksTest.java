@@ -18,6 +18,7 @@ import io.incumbent.election.redis.client.RedisConfig;
 import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
@@ -67,6 +68,16 @@ class RedisChecksTest {
         server.withClient(redis -> redis.set(KEYS.lease(), "something else"));
         assertResult(check(server.url()), "redis.lease", WARNING, "not written by Incumbent", KEYS.lease());
         assertThat(server.<Long>withClient(redis -> redis.pttl(KEYS.lease()))).isEqualTo(-1);
+    }
+
+    @Test
+    void aclOfOneGroupIsNoFailureWithoutGroupName() {
+        server.withClient(redis -> redis.aclSetUser("default", "resetkeys", "~incumbent:{orders}:*"));
+
+        var results = check(server.url(), RedisKeys.of(InstanceIdentity.NO_GROUP));
+
+        assertNoFailure(results);
+        assertResult(results, "redis.permissions", WARNING, "certain groups");
     }
 
     @Test
@@ -190,10 +201,14 @@ class RedisChecksTest {
     }
 
     private List<Result> check(String url) {
+        return check(url, KEYS);
+    }
+
+    private List<Result> check(String url, RedisKeys keys) {
         var client = RedisClients.create(vertx, url);
         try {
             var config = TestConfig.of(RedisConfig.class, Map.of("incumbent.redis.hosts", url));
-            return runChecks(List.of(new RedisChecks(() -> client, KEYS, config, () -> Optional.of("own"))));
+            return runChecks(List.of(new RedisChecks(() -> client, keys, config, () -> Optional.of("own"))));
         } finally {
             client.close();
         }

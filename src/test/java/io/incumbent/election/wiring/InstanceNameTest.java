@@ -3,7 +3,9 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.util.Map;
@@ -12,15 +14,21 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the configurable and the randomly generated parts of an instance's identity. */
 class InstanceNameTest {
 
     private static InstanceIdentity identity(Map<String, String> settings, RandomGenerator random) {
+        return identity(settings, RunMode.SERVE, random);
+    }
+
+    private static InstanceIdentity identity(Map<String, String> settings, RunMode mode, RandomGenerator random) {
         return ElectionSettings.identity(
                 TestConfig.of(ElectionConfig.class, settings),
                 TestConfig.of(InstanceConfig.class, settings),
+                mode,
                 "1.2.3",
                 random);
     }
@@ -55,6 +63,28 @@ class InstanceNameTest {
         assertThatThrownBy(() -> identity(Map.of("incumbent.instance.name", name)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("incumbent.instance.name", "'" + name + "'", "for example orders-eu");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVE, ''", "SERVE, ' '", "RUN, ''"})
+    void instanceRequiresGroupName(RunMode mode, String name) {
+        assertThatThrownBy(() -> identity(Map.of("incumbent.election.group", name), mode, new Random(1)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll(
+                        "incumbent.election.group is not set",
+                        "keep its current name, which is 'default' only if none was set",
+                        "second leader",
+                        "for this unit alone",
+                        "Do not set it in /etc/incumbent.env");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OBSERVE", "MIGRATE", "CHECK", "STATUS"})
+    void processOutsideElectionNeedsNoGroupName(RunMode mode) {
+        var identity = identity(Map.of("incumbent.election.group", ""), mode, new Random(1));
+
+        assertThat(identity.hasGroup()).isFalse();
+        assertThat(ConfigRules.isValidName(identity.group())).isFalse();
     }
 
     @Test

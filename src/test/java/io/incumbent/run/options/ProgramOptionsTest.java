@@ -132,11 +132,11 @@ class ProgramOptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            run                         | No command specified. Example: incumbent run -- python3 bot.py
-            run --                      | No command specified. Example: incumbent run -- python3 bot.py
+            run                         | No command specified. Example: incumbent run --group bot -- python3 bot.py
+            run --                      | No command specified. Example: incumbent run --group bot -- python3 bot.py
             run --startup-probe={} true | --startup-probe is invalid: it must have exactly one of
             run --once --readiness-probe={} true | --readiness-probe applies only to a long-running program
-            run --restart --            | No command specified. Example: incumbent run -- python3 bot.py
+            run --restart --            | No command specified. Example: incumbent run --group bot -- python3 bot.py
             run --timeout 1h a          | --timeout applies only to a job. Add --once.
             run --force a               | --force applies only to a job. Add --once.
             run --once --expect-every 0 a | the job needs --window
