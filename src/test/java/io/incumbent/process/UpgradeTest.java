@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests the documented upgrade procedures against real builds of earlier releases. The data of every release must open,
  * but only the latest release supports a rolling upgrade and a rollback.
+ *
+ * <p>The installation starts without a group name, and gets the name {@code default} with its first upgrade.
  */
 @Tag("upgrades")
 @NeedsProcesses
@@ -122,20 +124,25 @@ class UpgradeTest {
                     System.getProperty("java.home"),
                     "JAVA_OPTS",
                     "-XX:TieredStopAtLevel=1");
-            try (var cluster = InstanceCluster.of(
-                    InstanceCluster.withOverrides(InstanceCluster.STALL_TOLERANT_TIMINGS, settings))) {
-                var deployment = new Deployment(scenario, cluster);
+            try (var cluster = InstanceCluster.withoutGroup(
+                            InstanceCluster.withOverrides(InstanceCluster.STALL_TOLERANT_TIMINGS, settings));
+                    var audit = new LeaderAudit()) {
+                var deployment = new Deployment(scenario, cluster, audit);
                 if (scenario.roles() == 2) {
                     deployment.migrate(scenario.release());
                     setup.runScript(scripts.resolve("grants.sql").toString(), AdministratorSetup.OWNER);
                 }
                 deployment.deploy(scenario.release());
+                deployment.nameGroupAfterRejectedStart();
                 var gaps = new ArrayList<>(List.of(deployment.deploy(CURRENT_BUILD)));
 
                 if (scenario.release().equals(RELEASES.getLast())) {
                     gaps.add(deployment.deploy(scenario.release()));
                     gaps.add(deployment.deploy(CURRENT_BUILD));
                 }
+                assertThat(audit.violations()).isEmpty();
+                assertThat(cluster.rows("SELECT group_name FROM incumbent.leadership"))
+                        .containsExactly("default");
                 System.out.println(scenario + ": seconds without a leader (upgrade, rollback, upgrade): " + gaps);
             }
         }
@@ -151,13 +158,24 @@ class UpgradeTest {
     private static final class Deployment {
         private final Scenario scenario;
         private final InstanceCluster cluster;
+        private final LeaderAudit audit;
+        private final Map<String, String> groupSetting = new HashMap<>();
         private final List<InstanceProcess> running = new CopyOnWriteArrayList<>();
         private final SignalsInEveryState signals = new SignalsInEveryState();
         private long term;
 
-        Deployment(Scenario scenario, InstanceCluster cluster) {
+        Deployment(Scenario scenario, InstanceCluster cluster, LeaderAudit audit) {
             this.scenario = scenario;
             this.cluster = cluster;
+            this.audit = audit;
+        }
+
+        /** Starts the current build without the upgrade step, and then follows the advice of its error. */
+        void nameGroupAfterRejectedStart() throws IOException {
+            var unnamed = start(CURRENT_BUILD);
+            assertThat(unnamed.awaitExit()).isOne();
+            assertThat(cluster.log(unnamed)).contains("incumbent.election.group is not set", "'default'");
+            groupSetting.put("INCUMBENT_ELECTION_GROUP", "default");
         }
 
         /**
@@ -177,6 +195,9 @@ class UpgradeTest {
                 for (int i = 0; i < 2; i++) {
                     var next = start(release);
                     running.add(next);
+                    if (scenario.rolling()) {
+                        audit.watch(next);
+                    }
                     await().atMost(TIMEOUT)
                             .untilAsserted(() -> assertThat(
                                             cluster.client().status(next.managementPort(), "/q/health/group/instance"))
@@ -192,6 +213,9 @@ class UpgradeTest {
             long newTerm = given(at(port)).get("/leadership").jsonPath().getLong("term");
             assertThat(newTerm).isGreaterThan(term);
             term = newTerm;
+            if (scenario.rolling()) {
+                await("the audit has seen this leader").atMost(TIMEOUT).until(() -> audit.highestTerm() >= newTerm);
+            }
             signals.verifyAndComplete(port);
             signals.populate(port, supportsSources(release));
             return "%.2f".formatted(gap.join() / 1e9);
@@ -209,7 +233,7 @@ class UpgradeTest {
 
         private InstanceProcess start(String release) throws IOException {
             cluster.useProgram(executableOf(release).toAbsolutePath());
-            var settings = new HashMap<String, String>();
+            var settings = new HashMap<>(groupSetting);
             if (supportsSources(release)) {
                 settings.putAll(
                         Map.of("INCUMBENT_SOURCES_RAW_BODY", "any", "INCUMBENT_SOURCES_RAW_HEADERS", "X-Event"));
