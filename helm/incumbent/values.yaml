@@ -18,6 +18,9 @@ run:
   # Ends the container when the program fails or is unhealthy, after a standby has taken over. Kubernetes then reports
   # the failure and starts a fresh container. If this is false, the program is restarted in the same container.
   exitOnFailure: false
+  # What it means when the program exits with code 0 without being told to stop. `failure` counts it like any other
+  # failure. Use `expected` for a worker that exits on purpose in order to be restarted.
+  exitZero: failure
 
 # Names of your application's containers that start first, in this order. The others follow in their original order, and
 # `run.container` is last. Each container starts once the previous one has passed its startup probe.

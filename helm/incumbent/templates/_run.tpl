@@ -42,6 +42,7 @@
 {{- $launcher := list "/.incumbent/incumbent" (printf "-Xmx%sm" (include "incumbent.heapMi" $root))
     "run" "--http" "--restart" "--kill-mode=mixed"
     (print "--stop-timeout=" (include "incumbent.setting" (list $root "application.stop-timeout"))) -}}
+{{- $launcher = append $launcher (print "--exit-zero=" (default "failure" $root.Values.run.exitZero)) -}}
 {{- if $root.Values.run.exitOnFailure }}{{ $launcher = append $launcher "--exit-on-failure" }}{{ end -}}
 {{- $_ := set $container "command"
     (concat $launcher (index . 3) (list "--") (default $container.command $root.Values.run.command)) -}}

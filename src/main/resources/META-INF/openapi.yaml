@@ -2004,7 +2004,7 @@ components:
             after the stop timeout) or `stopped`. More values may be added. Null if there is no leader, or if the
             leader has no such work or runs an earlier release."}
         failing: {type: boolean,
-          description: "Whether the work has failed or exited early three times in a row, or has failed its health
+          description: "Whether the work has failed three times in a row, or has failed its health
             checks, and has not recovered."}
         failures: {type: array, items: {$ref: "#/components/schemas/WorkFailure"},
           description: "The group's five most recent failures in the last 24 hours, newest first."}
@@ -2021,7 +2021,7 @@ components:
         cause: {type: string, examples: [exited],
           description: "One of `exited` (the program exited with an error), `reported` (the session reported a failure),
             `crashed` (the instance died while the work was running), `not_ready` (the program exceeded its start
-            timeout), `exited_early` (the program keeps exiting with code 0 right after it starts),
+            timeout), `exited_early` (exit code 0 right after the start, as recorded by release 0.1.0),
             `disconnected` (the session ended), `unresponsive` (the session missed its deadline) or `unhealthy` (the
             application failed its health checks). More values may be added."}
         exitCode: {type: [integer, "null"], format: int32, examples: [3],
@@ -2169,7 +2169,7 @@ components:
         state: {type: string, examples: [running],
           description: "The state of the work, with the same values as in `GET /status`."}
         failureCount: {type: integer, format: int64, examples: [0],
-          description: How often the work has failed or exited early since this instance started.}
+          description: How often the work has failed since this instance started.}
         failing: {type: boolean, examples: [false],
           description: "Whether the group's work is failing, as in `GET /status`. It is updated every 5 seconds."}
     Leadership:

@@ -16,17 +16,15 @@ public record WorkFailure(Term term, Cause cause, OptionalInt exitCode) {
     /** The number of failures in a row at which the work counts as failing persistently. */
     public static final int FAILURE_LIMIT = 3;
 
-    /** An exit with code 0 within this time of the start is an <em>early</em> exit. */
-    public static final Duration EARLY_EXIT_TIME = Duration.ofSeconds(10);
+    /** Work that has been ready for this long has started successfully, although it is not stable yet. */
+    public static final Duration STARTED_TIME = Duration.ofSeconds(10);
 
     /** Failures are forgotten after this long without another one. */
     public static final Duration FORGET_AFTER = Duration.ofHours(1);
 
     public enum Cause {
-        /** The program exited with an error. */
+        /** The program exited with an error, or with code 0 although that was not expected. */
         EXITED,
-        /** The program exited early with code 0. This affects only the status, and only if it keeps happening. */
-        EXITED_EARLY,
         /** The session reported a failure. */
         REPORTED,
         /** The session ended without having announced a stop. */

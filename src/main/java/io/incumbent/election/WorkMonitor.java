@@ -22,9 +22,7 @@ public interface WorkMonitor {
     void reportState(WorkState state, Term term);
 
     /**
-     * Records a failure. Call this before reporting that the work has stopped. A failure with the cause
-     * {@link WorkFailure.Cause#EXITED_EARLY} is ignored if the run was ready and had lasted
-     * {@link WorkFailure#EARLY_EXIT_TIME}, so the caller need not check how long it ran.
+     * Records a failure. Call this before reporting that the work has stopped.
      *
      * @param restarts whether the work will restart in the same term, unless the leader hands over first
      */
@@ -48,7 +46,7 @@ public interface WorkMonitor {
     /** Returns whether the running program must be restarted, because it is unhealthy and no standby took over. */
     boolean needsRestart();
 
-    /** Returns how many failures and early exits this process has recorded. */
+    /** Returns how many failures this process has recorded. */
     long failureCount();
 
     /** Records that the work did not stop within its time limit. */

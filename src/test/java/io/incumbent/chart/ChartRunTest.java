@@ -137,6 +137,12 @@ class ChartRunTest {
     }
 
     @Test
+    void exitCodeZeroIsAFailureUnlessItIsExpected() throws Exception {
+        assertThat(command(pod(chart.render()))).contains("--exit-zero=failure");
+        assertThat(command(pod(chart.render("incumbent.run.exitZero=expected")))).contains("--exit-zero=expected");
+    }
+
+    @Test
     void exitsOnFailureOnlyIfRequested() throws Exception {
         assertThat(command(pod(chart.render()))).contains("--exit-on-failure");
         assertThat(command(pod(chart.render("incumbent.run.exitOnFailure=null"))))

@@ -53,7 +53,7 @@ class ProgramLoopTest {
         var options = TestCli.programOptions(arguments);
         var policy = new ProgramPolicy(
                 options.restart(),
-                ExitZero.UNSPECIFIED,
+                ExitZero.EXPECTED,
                 options.stopTimeout(),
                 Duration.ofSeconds(8),
                 Duration.ofSeconds(10),

@@ -65,7 +65,8 @@ public final class RunOptions {
                 choice(
                         EXIT_ZERO,
                         "MEANING",
-                        "What it means when the program exits with code 0 without being told to stop",
+                        "What it means when the program exits with code 0 without being told to stop (by default,"
+ + " failure with --restart, and otherwise expected)",
                         List.of("failure", "expected")),
                 ArgSpecs.text(HEALTH_CMD, "COMMAND", """
                         A shell command that exits with code 0 if the running program is healthy. It takes precedence \
@@ -163,7 +164,8 @@ public final class RunOptions {
         var exitZero = invocation
                 .option(EXIT_ZERO, String.class)
                 .map(meaning -> ExitZero.valueOf(meaning.toUpperCase(Locale.ROOT)));
-        return new DaemonOptions(exitZero.orElse(ExitZero.UNSPECIFIED), healthCommand, readProbes(invocation));
+        var byDefault = invocation.has(RESTART) && !invocation.has(ONCE) ? ExitZero.FAILURE : ExitZero.EXPECTED;
+        return new DaemonOptions(exitZero.orElse(byDefault), healthCommand, readProbes(invocation));
     }
 
     private static Map<Kind, String> readProbes(Invocation invocation) {

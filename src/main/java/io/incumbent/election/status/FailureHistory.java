@@ -12,23 +12,18 @@ record FailureHistory(WorkSnapshot snapshot) {
 
     private static final Duration MAX_AGE = Duration.ofHours(24);
 
-    /** Returns the failures of the last day. Early exits are included only while they form a loop. */
+    /** Returns the failures of the last day. */
     List<Failure> recent() {
-        var loop = exitLoop();
         var oldest = snapshot.now().minus(MAX_AGE);
         return snapshot.failures().stream()
                 .filter(failure -> failure.failedAt().isAfter(oldest))
-                .filter(failure -> !isEarlyExit(failure) || loop.contains(failure))
                 .toList();
     }
 
-    /** Returns the failures since the work last recovered or had a long run, without early exits. */
+    /** Returns the failures since the work last recovered or had a long run. */
     List<Failure> inARow() {
         var streak = new ArrayList<Failure>();
         for (var failure : recent()) {
-            if (isEarlyExit(failure)) {
-                continue;
-            }
             // An older session client cannot announce a stop, so a close after a long run may be intended, and is
             // recorded without a ready time. Earlier releases record none either. A failure without a ready time
             // counts only if it was quick.
@@ -53,15 +48,6 @@ record FailureHistory(WorkSnapshot snapshot) {
 
     private static Duration readyFor(Failure failure) {
         return failure.readyFor().orElse(Duration.ZERO);
-    }
-
-    /** Returns the early exits in a row, or none if there are too few to call them a loop. */
-    List<Failure> exitLoop() {
-        var exits = snapshot.failures().stream()
-                .filter(FailureHistory::isEarlyExit)
-                .takeWhile(exit -> !isForgotten(exit) && !wasReadySince(exit, WorkFailure.EARLY_EXIT_TIME))
-                .toList();
-        return exits.size() >= WorkFailure.FAILURE_LIMIT ? exits : List.of();
     }
 
     /** Returns whether the work has been ready for the given time, without interruption, since a failure. */
@@ -89,9 +75,5 @@ record FailureHistory(WorkSnapshot snapshot) {
 
     private boolean isForgotten(Failure failure) {
         return failure.failedAt().plus(WorkFailure.FORGET_AFTER).isBefore(snapshot.now());
-    }
-
-    private static boolean isEarlyExit(Failure failure) {
-        return failure.hasCause(WorkFailure.Cause.EXITED_EARLY);
     }
 }

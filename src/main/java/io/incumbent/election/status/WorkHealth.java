@@ -14,6 +14,7 @@ import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -30,19 +31,15 @@ public final class WorkHealth {
     /** The consecutive failures from which the work has not recovered, latest first. */
     private final List<Failure> streak;
 
-    /** The consecutive exits with code 0 right after a start, or empty if there are too few to count as failing. */
-    private final List<Failure> exitLoop;
-
     public WorkHealth(WorkSnapshot snapshot) {
         this.snapshot = snapshot;
         this.history = new FailureHistory(snapshot);
         this.streak = history.inARow();
-        this.exitLoop = history.exitLoop();
     }
 
     /** Returns the consecutive failures, but at least {@link WorkFailure#FAILURE_LIMIT} if the work is failing. */
     public long consecutiveFailures() {
-        int count = Math.max(streak.size(), exitLoop.size());
+        int count = streak.size();
         return isFailing() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
     }
 
@@ -59,7 +56,7 @@ public final class WorkHealth {
     }
 
     private boolean hasUnresolvedFailure() {
-        return hasReachedLimit() || !exitLoop.isEmpty() || isUnhealthy() || awaitsHealthyRun();
+        return hasReachedLimit() || isUnhealthy() || awaitsHealthyRun();
     }
 
     private boolean hasReachedLimit() {
@@ -84,7 +81,7 @@ public final class WorkHealth {
                 latest.hasCause(WorkFailure.Cause.UNHEALTHY) || latest.hasCause(WorkFailure.Cause.NOT_READY);
         boolean runsOnSuccessor = snapshot.holder().get().term() != latest.term()
                 && (holderState().equals(WorkState.RUNNING.key())
-                        || history.wasReadySince(latest, WorkFailure.EARLY_EXIT_TIME));
+                        || history.wasReadySince(latest, WorkFailure.STARTED_TIME));
         return failedChecks && !runsOnSuccessor && !history.wasReadySince(latest, WorkFailure.STABLE_RUN_TIME);
     }
 
@@ -178,9 +175,6 @@ public final class WorkHealth {
         if (hasReachedLimit()) {
             return "The work keeps failing, most recently " + describeLatest();
         }
-        if (!exitLoop.isEmpty()) {
-            return "The program keeps exiting with code 0 right after it starts.";
-        }
         return streak.isEmpty() ? "The work fails its health checks." : "The work has failed " + describeLatest();
     }
 
@@ -205,8 +199,6 @@ public final class WorkHealth {
         var action = "Check the log of the program or application on host %s.".formatted(host);
         if (isUnhealthy()) {
             reason += " No standby has taken over.";
-        } else if (!exitLoop.isEmpty()) {
-            action += " Set --exit-zero=failure to fail over, or --exit-zero=expected if the exits are normal.";
         } else if (isInState(leader, WorkState.RUNNING)) {
             var latest = streak.getFirst(); // The other causes are ruled out, so the streak is not empty.
             boolean moved = !InstanceStatus.shortName(latest.instance()).equals(leader.name());
@@ -233,7 +225,10 @@ public final class WorkHealth {
 
     private static String describeCause(Failure failure) {
         return switch (failure.cause()) {
-            case "exited" -> "the program exited with code " + failure.exitCode();
+            // Release 0.1.0 stores "exited_early" for an exit with code 0 right after the start.
+            case "exited", "exited_early" ->
+                "the program exited with code " + failure.exitCode()
+                        + (Objects.equals(failure.exitCode(), 0) ? ", which needs --exit-zero=expected if it is normal" : "");
             case "reported" -> "the application reported a failure";
             case "disconnected" -> "the application disconnected";
             case "unresponsive" -> "the application stopped responding";

@@ -15,11 +15,10 @@ import java.util.Optional;
  * @param asOf the time of the latest event
  * @param health empty if the work has no health check
  * @param failedChecks the health checks that have failed in a row
- * @param failureCount how many failures and early exits this process has recorded
- * @param latestFailure the latest failure, excluding early exits, which do not count against this instance
+ * @param failureCount how many failures this process has recorded
  * @param failuresInTerm the consecutive failures within the term of {@code latestFailure}
  * @param failedInEarlierTerm whether this instance had recent failures before the term of {@code latestFailure}
- * @param progress the latest run that was ready for at least {@link WorkFailure#EARLY_EXIT_TIME}
+ * @param progress the latest run that was ready for at least {@link WorkFailure#STARTED_TIME}
  * @param failedTerm the term to hand over, which is cleared as soon as the work is ready again
  */
 public record WorkMachine(
@@ -156,10 +155,6 @@ public record WorkMachine(
         /** CLOSED comes from an older client, which cannot announce a stop. After a long run, it may be intended. */
         private boolean mayBeIntentionalStop() {
             return failure.cause() == WorkFailure.Cause.CLOSED && !quick;
-        }
-
-        public boolean countsAgainstInstance() {
-            return failure.cause() != WorkFailure.Cause.EXITED_EARLY;
         }
     }
 }

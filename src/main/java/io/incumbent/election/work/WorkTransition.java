@@ -92,7 +92,7 @@ final class WorkTransition {
         if (run.hasBeenReadyFor(WorkFailure.RESET_TIME)) {
             failuresInTerm = RecentFailures.NONE;
             progress = Optional.of(new Progress(run.term(), failureCount, WorkFailure.RESET_TIME));
-        } else if (run.hasBeenReadyFor(WorkFailure.EARLY_EXIT_TIME)) {
+        } else if (run.hasBeenReadyFor(WorkFailure.STARTED_TIME)) {
             progress = Optional.of(new Progress(run.term(), failureCount, run.readyFor()));
         }
     }
@@ -179,13 +179,6 @@ final class WorkTransition {
         if (!canFail()) {
             return;
         }
-        if (failure.cause() == WorkFailure.Cause.EXITED_EARLY) {
-            // The caller reports this cause for an exit with code 0, without knowing whether it was in fact early.
-            if (run.awaitsReadiness() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
-                recordFailure(failure, Verdict.ENDING);
-            }
-            return;
-        }
         recordFailure(failure, Verdict.ENDING);
         // Work that restarts keeps the term, unless it recently failed in an earlier term or is now at the limit.
         if (restarts && (failedInEarlierTerm || failuresInTerm.hasReachedLimit())) {
@@ -198,9 +191,7 @@ final class WorkTransition {
         var failed = new FailedRun(++failureCount, failure, quick, run.readyFor());
         newFailure = Optional.of(failed);
         run = run.with(verdict);
-        if (failed.countsAgainstInstance()) {
-            countAgainstInstance(failed);
-        }
+        countAgainstInstance(failed);
     }
 
     private void countAgainstInstance(FailedRun failed) {

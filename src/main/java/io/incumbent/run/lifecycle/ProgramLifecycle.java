@@ -27,7 +27,6 @@ import io.incumbent.run.lifecycle.ProgramState.Terminating;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** The lifecycle of a daemon, which runs whenever this instance is the leader. */
@@ -249,20 +248,13 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         };
     }
 
-    /** Exit code 0 is reported as a possible early exit, unless the user has declared it expected or a failure. */
     private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {
         var next = restartOrExit(running, exitCode, now).precededBy(new ProgramCommand.UnblockRelease());
         if (isExpected(exitCode)) {
             return next;
         }
-        var report = isFailure(exitCode)
-                ? WorkFailure.exited(running.term(), exitCode)
-                : new WorkFailure(running.term(), WorkFailure.Cause.EXITED_EARLY, OptionalInt.of(0));
-        return next.precededBy(new ProgramCommand.ReportFailure(report, policy.mayRestart()));
-    }
-
-    private boolean isFailure(int exitCode) {
-        return exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;
+        var failure = WorkFailure.exited(running.term(), exitCode);
+        return next.precededBy(new ProgramCommand.ReportFailure(failure, policy.mayRestart()));
     }
 
     private boolean isExpected(int exitCode) {
@@ -279,7 +271,7 @@ public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
         var failures = earlier.plus(/* age= */ Duration.ZERO, /* quick= */ true);
         var delay = failures.restartDelay();
         var restart = new BackingOff(running.term(), failures, Deadline.after(delay, now));
-        return isFailure(exitCode) && policy.exitsOnFailure()
+        return !isExpected(exitCode) && policy.exitsOnFailure()
                 ? to(failed(running.term(), exitCode, restart, now), new ProgramCommand.RequestHandover(exitCode))
                 : to(restart, new ProgramCommand.ReportRestart(exitCode, delay));
     }

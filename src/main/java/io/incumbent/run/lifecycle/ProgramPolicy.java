@@ -70,10 +70,9 @@ public record ProgramPolicy(
 
     /** What it means when a long-running program exits with code 0 without having been told to stop. */
     public enum ExitZero {
-        /** It is not a failure, but a loop of early exits degrades the status. */
-        UNSPECIFIED,
+        /** The exit counts like any other failure, because code 0 can hide an error, as in a pipeline. */
         FAILURE,
-        /** The exit is normal: the program exits on purpose in order to be restarted. */
+        /** The exit is normal: the program has finished, or exits on purpose in order to be restarted. */
         EXPECTED
     }
 

@@ -93,6 +93,6 @@ public record ProgramOptions(
     /** The options of a long-running program. A shell runs the health command, and each probe is a JSON text. */
     public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand, Map<Probe.Kind, String> probes) {
 
-        public static final DaemonOptions DEFAULT = new DaemonOptions(ExitZero.UNSPECIFIED, Optional.empty(), Map.of());
+        public static final DaemonOptions DEFAULT = new DaemonOptions(ExitZero.EXPECTED, Optional.empty(), Map.of());
     }
 }

@@ -148,16 +148,6 @@ public interface WorkFailuresContract {
     }
 
     @Test
-    default void earlyExitIsStoredButDoesNotCountAgainstTheInstance() {
-        var instance = start("web");
-        instance.run(new WorkFailure(new Term(1), WorkFailure.Cause.EXITED_EARLY, OptionalInt.of(0)));
-        instance.writeHeartbeat();
-
-        assertThat(instance.failures()).isEqualTo(RecentFailures.NONE);
-        assertThat(storedFailures()).extracting(WorkSnapshot.Failure::exitCode).containsExactly(0);
-    }
-
-    @Test
     default void progressAppliesOnlyToEarlierFailuresAndNeverDecreases() {
         start("other").failIn(1);
         var instance = start("web");

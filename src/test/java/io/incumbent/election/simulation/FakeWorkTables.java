@@ -122,7 +122,7 @@ final class FakeWorkTables {
     RecentFailures failuresOf(String instance) {
         var recent = RecentFailures.NONE;
         for (var row : failures) {
-            if (row.run().countsAgainstInstance() && countsAgainst(row, instance)) {
+            if (countsAgainst(row, instance)) {
                 recent = recent.plus(age(row), row.run().quick());
             }
         }

@@ -17,7 +17,7 @@ final class SimulatedHosts {
     private final List<Execution> executions = new ArrayList<>();
 
     private Defect defect = Defect.CRASH;
-    private ExitZero exitZero = ExitZero.UNSPECIFIED;
+    private ExitZero exitZero = ExitZero.FAILURE;
 
     SimulatedHosts(Simulation simulation) {
         this.simulation = simulation;

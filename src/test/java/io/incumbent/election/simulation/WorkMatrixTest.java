@@ -54,39 +54,38 @@ class WorkMatrixTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # work             | defect      | after s | --exit-zero | on one  | on all
-            PROGRAM            | CRASH       | 2       | UNSPECIFIED | MOVES   | FAILING
-            PROGRAM            | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
-            PROGRAM            | HANG        | 5       | UNSPECIFIED | MOVES   | FAILING
-            PROGRAM            | NEVER_READY | 0       | UNSPECIFIED | MOVES   | FAILING
-            PROGRAM            | EXIT_ZERO   | 2       | UNSPECIFIED | MOVES   | FAILING
+            PROGRAM            | CRASH       | 2       | FAILURE     | MOVES   | FAILING
+            PROGRAM            | CRASH       | 65      | FAILURE     | MOVES   | FAILING
+            PROGRAM            | HANG        | 5       | FAILURE     | MOVES   | FAILING
+            PROGRAM            | NEVER_READY | 0       | FAILURE     | MOVES   | FAILING
+            PROGRAM            | EXIT_ZERO   | 2       | FAILURE     | MOVES   | FAILING
             PROGRAM            | EXIT_ZERO   | 65      | FAILURE     | MOVES   | FAILING
-            PROGRAM            | EXIT_ZERO   | 40      | UNSPECIFIED | FINE    | FINE
+            PROGRAM            | EXIT_ZERO   | 40      | EXPECTED    | FINE    | FINE
             RESTARTING_PROGRAM | CRASH       | 2       | EXPECTED    | MOVES   | FAILING
-            RESTARTING_PROGRAM | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
-            RESTARTING_PROGRAM | HANG        | 65      | UNSPECIFIED | MOVES   | FAILING
-            RESTARTING_PROGRAM | NEVER_READY | 0       | UNSPECIFIED | MOVES   | FAILING
+            RESTARTING_PROGRAM | CRASH       | 65      | FAILURE     | MOVES   | FAILING
+            RESTARTING_PROGRAM | HANG        | 65      | FAILURE     | MOVES   | FAILING
+            RESTARTING_PROGRAM | NEVER_READY | 0       | FAILURE     | MOVES   | FAILING
             RESTARTING_PROGRAM | EXIT_ZERO   | 2       | FAILURE     | MOVES   | FAILING
             RESTARTING_PROGRAM | EXIT_ZERO   | 2       | EXPECTED    | FINE    | FINE
-            RESTARTING_PROGRAM | SLOW_START  | 40      | UNSPECIFIED | FINE    | FINE
-            CONTAINER_PROGRAM  | CRASH       | 2       | UNSPECIFIED | MOVES   | FAILING
+            RESTARTING_PROGRAM | SLOW_START  | 40      | FAILURE     | FINE    | FINE
+            CONTAINER_PROGRAM  | CRASH       | 2       | FAILURE     | MOVES   | FAILING
             CONTAINER_PROGRAM  | CRASH       | 65      | EXPECTED    | MOVES   | FAILING
-            CONTAINER_PROGRAM  | HANG        | 5       | UNSPECIFIED | MOVES   | FAILING
-            CONTAINER_PROGRAM  | NEVER_READY | 0       | UNSPECIFIED | MOVES   | FAILING
+            CONTAINER_PROGRAM  | HANG        | 5       | FAILURE     | MOVES   | FAILING
+            CONTAINER_PROGRAM  | NEVER_READY | 0       | FAILURE     | MOVES   | FAILING
             CONTAINER_PROGRAM  | EXIT_ZERO   | 2       | FAILURE     | MOVES   | FAILING
             CONTAINER_PROGRAM  | EXIT_ZERO   | 2       | EXPECTED    | FINE    | FINE
-            UNCHECKED_PROGRAM  | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
-            UNCHECKED_PROGRAM  | EXIT_ZERO   | 2       | UNSPECIFIED | FAILING | FAILING
-            UNCHECKED_PROGRAM  | EXIT_ZERO   | 11      | UNSPECIFIED | FINE    | FINE
-            CRASHING_SESSION   | CRASH       | 2       | UNSPECIFIED | MOVES   | FAILING
-            CRASHING_SESSION   | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
-            FREEZING_SESSION   | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
-            REPORTING_SESSION  | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
-            REPORTING_SESSION  | HANG        | 1       | UNSPECIFIED | MOVES   | FAILING
-            REPORTING_SESSION  | NEVER_READY | 0       | UNSPECIFIED | MOVES   | FAILING
-            HEALTH_CHECK       | CRASH       | 5       | UNSPECIFIED | MOVES   | FAILING
-            HEALTH_CHECK       | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
-            HEALTH_CHECK       | HANG        | 1       | UNSPECIFIED | MOVES   | FAILING
-            HEALTH_CHECK       | NEVER_READY | 0       | UNSPECIFIED | MOVES   | FAILING
+            UNCHECKED_PROGRAM  | CRASH       | 65      | FAILURE     | MOVES   | FAILING
+            UNCHECKED_PROGRAM  | EXIT_ZERO   | 11      | FAILURE     | MOVES   | FAILING
+            CRASHING_SESSION   | CRASH       | 2       | FAILURE     | MOVES   | FAILING
+            CRASHING_SESSION   | CRASH       | 65      | FAILURE     | MOVES   | FAILING
+            FREEZING_SESSION   | CRASH       | 65      | FAILURE     | MOVES   | FAILING
+            REPORTING_SESSION  | CRASH       | 65      | FAILURE     | MOVES   | FAILING
+            REPORTING_SESSION  | HANG        | 1       | FAILURE     | MOVES   | FAILING
+            REPORTING_SESSION  | NEVER_READY | 0       | FAILURE     | MOVES   | FAILING
+            HEALTH_CHECK       | CRASH       | 5       | FAILURE     | MOVES   | FAILING
+            HEALTH_CHECK       | CRASH       | 65      | FAILURE     | MOVES   | FAILING
+            HEALTH_CHECK       | HANG        | 1       | FAILURE     | MOVES   | FAILING
+            HEALTH_CHECK       | NEVER_READY | 0       | FAILURE     | MOVES   | FAILING
             """)
     void everyViewAgreesWithTheWork(
             Workload work, Defect defect, int seconds, ExitZero exitZero, Outcome onOne, Outcome onAll) {
@@ -107,7 +106,7 @@ class WorkMatrixTest {
     void hungWorkWithoutStandbyIsDegradedUntilItRecovers(Workload work, boolean restarts) {
         simulate(work, 1, group -> {
             var hosts = group.hosts();
-            hosts.configure(Defect.HANG, ExitZero.UNSPECIFIED);
+            hosts.configure(Defect.HANG, ExitZero.FAILURE);
             hosts.breakHost(hosts.names().getFirst(), Duration.ofSeconds(1));
             group.runFor(Duration.ofSeconds(13));
 
@@ -126,7 +125,7 @@ class WorkMatrixTest {
     void failedContainerProgramNeverRestartsInTheSameProcess(Defect defect, int replicas) {
         simulate(Workload.CONTAINER_PROGRAM, replicas, group -> {
             var hosts = group.hosts();
-            hosts.configure(defect, ExitZero.UNSPECIFIED);
+            hosts.configure(defect, ExitZero.FAILURE);
             hosts.names().forEach(host -> hosts.breakHost(host, Duration.ofSeconds(2)));
             group.runFor(SETTLING_TIME);
 

@@ -151,7 +151,7 @@ class WorkHealthTest {
     }
 
     @Test
-    void threeEarlyExitsAreFailing() {
+    void earlyExitsThatThePreviousReleaseStoredCountAsFailures() {
         var health = health(
                 workIs("stopped"),
                 failures(
@@ -161,19 +161,6 @@ class WorkHealthTest {
 
         assertFailing(health);
         assertThat(listedFailures(health)).hasSize(3);
-    }
-
-    @Test
-    void earlyExitsAreIgnoredIfTheWorkWasReadyForTenSecondsBetweenThem() {
-        var health = health(
-                workIs("stopped"),
-                failures(
-                        exitedEarly().ago(1),
-                        exitedEarly().ago(2),
-                        exitedEarly().ago(30).readyAfterward(10)));
-
-        assertNotFailingWithCount(health, 0);
-        assertThat(listedFailures(health)).isEmpty();
     }
 
     @Test

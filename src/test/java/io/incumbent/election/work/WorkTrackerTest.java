@@ -212,17 +212,6 @@ class WorkTrackerTest {
         assertThat(work.state()).contains(expected);
     }
 
-    @Test
-    void programThatExitsBeforeItIsReadyHasExitedEarly() {
-        checkProgram();
-        start();
-        now += ofMinutes(1).toNanos();
-        work.reportFailure(new WorkFailure(TERM, WorkFailure.Cause.EXITED_EARLY), true);
-
-        assertThat(work.failureCount()).isOne();
-        assertThat(eligibility.backoff().failures()).isEqualTo(RecentFailures.NONE);
-    }
-
     @ParameterizedTest
     @CsvSource({"CLOSED, 59, true", "CLOSED, 60, false", "DISCONNECTED, 60, true"})
     void closeThatMayBeIntendedAffectsTheStatusOnlyIfItIsQuick(WorkFailure.Cause cause, int seconds, boolean counts) {

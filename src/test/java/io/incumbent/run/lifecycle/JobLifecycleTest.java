@@ -52,7 +52,7 @@ class JobLifecycleTest {
     private static JobLifecycle lifecycle(Duration failover) {
         return new JobLifecycle(
                 new ProgramPolicy(
-                        RestartMode.NEVER, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), failover, ofSeconds(5)),
+                        RestartMode.NEVER, ExitZero.EXPECTED, ofSeconds(10), ofSeconds(8), failover, ofSeconds(5)),
                 Optional.of(ofSeconds(5)),
                 Optional.empty(),
                 ofSeconds(60));
@@ -61,7 +61,7 @@ class JobLifecycleTest {
     private void useOptions(boolean restart, Duration startDeadline) {
         var policy = new ProgramPolicy(
                 restart ? RestartMode.IN_PLACE : RestartMode.NEVER,
-                ExitZero.UNSPECIFIED,
+                ExitZero.EXPECTED,
                 ofSeconds(10),
                 ofSeconds(8),
                 ofMillis(9_500),

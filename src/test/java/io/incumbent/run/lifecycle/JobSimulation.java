@@ -56,7 +56,7 @@ final class JobSimulation {
     private static final Duration TRUST_PERIOD = Duration.ofSeconds(8);
     private static final ProgramPolicy POLICY = new ProgramPolicy(
             RestartMode.NEVER,
-            ExitZero.UNSPECIFIED,
+            ExitZero.EXPECTED,
             Duration.ofSeconds(10),
             TRUST_PERIOD,
             Duration.ofSeconds(10),

@@ -55,7 +55,7 @@ class ProgramLifecycleTest {
 
     private static ProgramPolicy policy(RestartMode restart) {
         return new ProgramPolicy(
-                restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500), ofSeconds(5));
+                restart, ExitZero.FAILURE, ofSeconds(10), ofSeconds(8), ofMillis(9_500), ofSeconds(5));
     }
 
     private static Observed leader(Term term, Duration remaining) {

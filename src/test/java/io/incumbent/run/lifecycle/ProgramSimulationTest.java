@@ -126,7 +126,7 @@ class ProgramSimulationTest {
             this.function = function;
             this.policy = new ProgramPolicy(
                     restartMode(seed),
-                    ExitZero.UNSPECIFIED,
+                    ExitZero.FAILURE,
                     Duration.ofSeconds(10),
                     TRUST_PERIOD,
                     Duration.ofSeconds(10),

@@ -33,6 +33,19 @@ class ProgramOptionsTest {
         return TestCli.programOptions(line.split(" "));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--restart, FAILURE",
+        "--restart --exit-on-failure, FAILURE",
+        "--restart --exit-zero=expected, EXPECTED",
+        "--http, EXPECTED",
+        "--exit-zero=failure, FAILURE",
+        "--once --window=1m --restart, EXPECTED"
+    })
+    void exitCodeZeroIsAFailureByDefaultOnlyIfADaemonIsRestarted(String arguments, ExitZero expected) {
+        assertThat(options(arguments + " -- true").daemon().exitZero()).isEqualTo(expected);
+    }
+
     @Test
     void parsesCommandAfterOptions() {
         assertThat(options("--restart --stop-timeout=1m --http -- sleep --http"))
