@@ -32,7 +32,8 @@ VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, 
         nullif(:address, ''), :can_consent, :ride_through_obstacle, :redis_replicas)
 ON CONFLICT (instance) DO UPDATE SET
        candidacy = CASE WHEN excluded.candidacy = 'draining'
-                          OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible')
+                          OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible',
+                                             'program_missing')
                         THEN excluded.candidacy ELSE i.candidacy END,
        handover_message = excluded.handover_message, work = nullif(:work, ''),
        work_started_at = clock_timestamp() - nullif(:work_starting_ms, -1) * interval '1 ms',

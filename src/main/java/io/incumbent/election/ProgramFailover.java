@@ -1,8 +1,9 @@
 package io.incumbent.election;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What {@code incumbent run} needs from the election after its program has failed. No method blocks. */
+/** What {@code incumbent run} needs from the election if its program has failed or is missing. No method blocks. */
 public interface ProgramFailover {
 
     /** Returns whether operators would let this instance be elected again if its process exited and was restarted. */
@@ -20,4 +21,7 @@ public interface ProgramFailover {
      * @return a stage that completes with whether the term was handed over
      */
     CompletionStage<Boolean> offerTerm(Term term);
+
+    /** Keeps this instance from being elected while there is a reason why its program cannot be started. */
+    void reportMissingProgram(Optional<String> problem);
 }

@@ -8,6 +8,7 @@ import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.process.CommandLineException;
+import io.incumbent.run.process.ProgramDirectory;
 import io.incumbent.run.process.ProgramEnvironment;
 import io.incumbent.run.supervisor.ProcessTree;
 import io.incumbent.run.supervisor.ProgramProcess;
@@ -24,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the commands of {@code --health-cmd} and of exec probes with the program's environment. */
+/** Runs the commands of {@code --health-cmd} and of exec probes with the program's environment and directory. */
 @Singleton
 final class HealthCommandRunner {
 
@@ -50,11 +51,11 @@ final class HealthCommandRunner {
         return Optional.of(new ProgramProbes(
                 options.daemon().healthCommand(),
                 options.daemon().probes(),
-                (command, input, timeout) -> run(new Command(command, input, environment, timeout)),
+                (command, input, timeout) -> run(new Command(command, input, environment, options.directory(), timeout)),
                 vertx));
     }
 
-    private record Command(List<String> arguments, String input, ProgramEnvironment environment, Duration timeout) {}
+    private record Command(List<String> arguments, String input, ProgramEnvironment environment, ProgramDirectory directory, Duration timeout) {}
 
     /** Sets the program to check and its variables. Must be called before each start of the program. */
     void setTarget(ProgramProcess program, Map<String, String> variables) {
@@ -81,6 +82,11 @@ final class HealthCommandRunner {
         var builder = new ProcessBuilder(command.arguments());
         command.environment().applyTo(builder.environment());
         builder.environment().putAll(target.variables());
+        // If the directory is missing, the command inherits Incumbent's, because the program may still be healthy.
+        command.directory().asFile().ifPresent(directory -> {
+            builder.directory(directory);
+            builder.environment().put("PWD", directory.getPath());
+        });
         var process = output.start(builder);
         var startedAt = process.info().startInstant().orElse(Instant.MAX); // If unknown, no leftover is killed.
         try {

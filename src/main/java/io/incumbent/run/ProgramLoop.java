@@ -54,6 +54,7 @@ public final class ProgramLoop {
     private final Loop loop;
     private final ProgramExit exit;
     private final ProgramRunner runner;
+    private final ProgramAvailability availability;
     private final Lifecycle lifecycle;
     private final Duration stopLimit;
     private final ProgramLog log = new ProgramLog();
@@ -94,6 +95,7 @@ public final class ProgramLoop {
         this.ticker = ticker;
         this.loop = loop;
         this.runner = runner;
+        this.availability = new ProgramAvailability(options, failover);
         this.exit = exit;
         this.lifecycle = options.job()
                 .<Lifecycle>map(
@@ -193,6 +195,9 @@ public final class ProgramLoop {
         if (state.phase() instanceof ProgramState.Failed) {
             ProgramEvent.NoSuccessor.of(records.work(), leadership.state(), failover)
                     .ifPresent(this::apply);
+        }
+        if (!options.once()) {
+            availability.checkIfDue(state.isActive(), ticker.nanos());
         }
         if (state.isWaiting()) {
             runner.prepare();

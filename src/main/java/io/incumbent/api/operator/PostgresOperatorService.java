@@ -251,6 +251,7 @@ final class PostgresOperatorService implements OperatorService {
         var reason = switch (ineligibilityReason.get()) {
             case "silent" -> "it has stopped sending heartbeats";
             case "draining" -> "it is shutting down";
+            case "program_missing" -> "its program is missing or not executable; its log names the file";
             case "backoff" -> "its application has recently been unhealthy; uncordon it to end the backoff";
             default -> "it is " + ineligibilityReason.get();
         };

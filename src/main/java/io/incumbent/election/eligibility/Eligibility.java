@@ -34,6 +34,7 @@ public final class Eligibility {
     public enum Source {
         SHUTDOWN,
         SESSION,
+        PROGRAM,
         APPLICATION,
         CONFIGURATION,
         OPERATOR,

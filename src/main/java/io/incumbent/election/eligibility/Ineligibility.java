@@ -10,6 +10,7 @@ public sealed interface Ineligibility {
         return switch (this) {
             case ShuttingDown _ -> "draining";
             case Detached _ -> "detached";
+            case ProgramMissing _ -> "program_missing";
             case Unhealthy _, FailedHealthCheck _ -> "unhealthy";
             case Backoff _ -> "backoff";
             // The cordon command itself stores "cordoned", and the heartbeat never replaces that with "ineligible".
@@ -24,6 +25,7 @@ public sealed interface Ineligibility {
         default String description() {
             return switch (this) {
                 case Detached _ -> "no application is attached to incumbent.application.socket";
+                case ProgramMissing(var problem) -> "the program cannot be started: " + problem;
                 case Unhealthy(var problem) -> problem;
                 case Disabled _ -> "incumbent.instance.eligible is false";
                 case Cordoned _ -> "an operator has cordoned this instance";
@@ -37,6 +39,9 @@ public sealed interface Ineligibility {
 
     /** The instance accepts application sessions, but none is ready to work. */
     record Detached() implements ForElection {}
+
+    /** The program, its directory or its interpreter is missing or not executable. */
+    record ProgramMissing(String problem) implements ForElection {}
 
     /** The application has failed several health checks in a row, or has not passed one yet. */
     record Unhealthy(String problem) implements ForElection {}

@@ -3,6 +3,8 @@ package io.incumbent.election.handover;
 import io.incumbent.election.ProgramFailover;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.loop.StoreAccess;
 import io.incumbent.election.protocol.Role;
@@ -48,6 +50,11 @@ public final class FailedProgram implements ProgramFailover, PollListener {
     @Override
     public boolean mayRejoin() {
         return advertisement.eligibility().current().mayRejoin();
+    }
+
+    @Override
+    public void reportMissingProgram(Optional<String> problem) {
+        advertisement.eligibility().report(Eligibility.Source.PROGRAM, problem.map(Ineligibility.ProgramMissing::new));
     }
 
     @Override

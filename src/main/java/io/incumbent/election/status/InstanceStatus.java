@@ -56,6 +56,8 @@ public record InstanceStatus(
         INELIGIBLE("Ineligible"),
         /** The instance accepts application sessions, but none is ready to work. */
         DETACHED("Waiting for its application"),
+        /** The program, its directory or its interpreter is missing or not executable. */
+        PROGRAM_MISSING("Program missing or not executable"),
         UNHEALTHY("Application unhealthy"),
         /** The instance is temporarily not handed leadership, because its application was unhealthy while it led. */
         BACKOFF("Backoff after failed health checks"),

@@ -162,6 +162,7 @@ public final class Roles {
             case "standing" -> row.storeError().isPresent() ? Role.STORE_ERROR : Role.STANDBY;
             case "cordoned" -> Role.CORDONED;
             case "detached" -> Role.DETACHED;
+            case "program_missing" -> Role.PROGRAM_MISSING;
             case "unhealthy" -> Role.UNHEALTHY;
             case "backoff" -> Role.BACKOFF;
             default -> row.inCooldown() ? Role.COOLDOWN : Role.INELIGIBLE;

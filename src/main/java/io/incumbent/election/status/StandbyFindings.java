@@ -96,6 +96,9 @@ record StandbyFindings(List<InstanceStatus> instances) {
         if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
             return Optional.of("Uncordon an instance, or start another one.");
         }
+        if (hasRole(Role.PROGRAM_MISSING)) {
+            return Optional.of("Restore the program. The instance's log names the file that is missing.");
+        }
         if (hasRole(Role.DETACHED)) {
             return Optional.of("Start the application, and check that it uses the instance's session socket.");
         }

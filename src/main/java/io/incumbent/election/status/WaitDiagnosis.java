@@ -173,7 +173,7 @@ public final class WaitDiagnosis implements TransitionListener {
 
     private Optional<Wait> ineligibilityWait() {
         return eligibility.current().forElection().flatMap(reason -> switch (reason) {
-            case Ineligibility.Unhealthy _, Ineligibility.Detached _ ->
+            case Ineligibility.Unhealthy _, Ineligibility.Detached _, Ineligibility.ProgramMissing _ ->
                 indefiniteWait(Code.APPLICATION, reason.description());
             case Ineligibility.ByOperator _ -> indefiniteWait(Code.OPERATOR, reason.description());
         });

@@ -2,7 +2,9 @@ package io.incumbent.platform.os;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
 
@@ -24,6 +26,7 @@ public final class Descriptors {
     private static final int LOCK_NB = 4;
     private static final int F_OK = 0;
     private static final int X_OK = 1;
+    private static final int PATH_MAX = 4096;
     private static final short POLLIN = 1;
     private static final int NO_TIMEOUT = -1;
     private static final long POLL_RETRY_NANOS = 100_000_000;
@@ -94,6 +97,26 @@ public final class Descriptors {
     /** Returns whether this process may execute a file. The path holds raw bytes, one per character. */
     public static boolean isExecutable(String path) {
         return isAccessible(path, X_OK);
+    }
+
+    /**
+     * Returns the absolute path of a file without symbolic links, or empty if it cannot be resolved. Both paths hold raw
+     * bytes, one per character.
+     */
+    public static Optional<String> realPath(String path) {
+        try (var arena = Arena.ofConfined()) {
+            var resolved = arena.allocate(PATH_MAX);
+            return Libc.REALPATH.call(Libc.cString(arena, path), resolved.address()) == 0
+                    ? Optional.empty()
+                    : Optional.of(resolved.getString(0, StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    /** Changes the working directory of this process. The path holds raw bytes, one per character. */
+    public static void changeDirectory(String path) {
+        try (var arena = Arena.ofConfined()) {
+            Libc.CHDIR.require("enter the directory " + path, Libc.cString(arena, path));
+        }
     }
 
     private static boolean isAccessible(String path, int mode) {

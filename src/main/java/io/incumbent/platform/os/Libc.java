@@ -15,6 +15,7 @@ import java.util.Locale;
 enum Libc {
     ACCESS,
     ALARM,
+    CHDIR,
     CLOCK_GETTIME,
     CLOSE,
     FCNTL,
@@ -39,6 +40,7 @@ enum Libc {
     PREAD,
     PRLIMIT,
     READ,
+    REALPATH,
     SETSID,
     SIGNAL,
     SYSCALL,

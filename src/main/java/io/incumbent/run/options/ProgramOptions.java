@@ -5,6 +5,7 @@ import io.incumbent.platform.probe.Probe;
 import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.process.Launch;
+import io.incumbent.run.process.ProgramDirectory;
 import io.incumbent.run.process.StandardInput;
 import io.incumbent.run.protocol.KillMode;
 import io.quarkus.runtime.ImageMode;
@@ -71,6 +72,10 @@ public record ProgramOptions(
     public void validate() {
         var _ = StandardInput.capture(); // The first call must precede the opening of any file.
         var _ = launch(Map.of());
+    }
+
+    public ProgramDirectory directory() {
+        return ProgramDirectory.capture(command.getFirst());
     }
 
     /** Prepares a launch that adds the given variables to the environment of this process. */

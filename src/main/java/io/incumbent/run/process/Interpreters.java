@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  * an unreadable file or a shebang line that is not fully understood passes. Strings hold raw bytes, one per character.
  *
  * @param path the program's PATH variable, if it is set
+ * @param directory the directory to which relative paths refer
  */
-record Interpreters(Optional<String> path) {
+record Interpreters(Optional<String> path, ProgramDirectory directory) {
 
     /** The number of bytes in which the kernel looks for the shebang line. */
     private static final int HEADER_LENGTH = 256;
@@ -41,17 +42,25 @@ record Interpreters(Optional<String> path) {
     record Problem(int exitCode, String message) {}
 
     /** Returns the existing files that a command name can refer to, in search order. */
-    static List<String> candidates(String name, String path) {
+    List<String> candidates(String name, String searchPath) {
         // An empty PATH entry means the working directory.
         var files = name.contains("/")
                 ? Stream.of(name)
-                : Stream.of(path.split(":", -1)).map(entry -> (entry.isEmpty() ? "." : entry) + "/" + name);
-        return files.filter(file -> Descriptors.exists(file) && !isDirectory(file))
+                : Stream.of(searchPath.split(":", -1)).map(entry -> (entry.isEmpty() ? "." : entry) + "/" + name);
+        return files.filter(file -> exists(file) && !isDirectory(file))
                 .toList();
     }
 
-    private static boolean isDirectory(String file) {
-        return Descriptors.exists(file + "/.");
+    private boolean exists(String file) {
+        return Descriptors.exists(directory.resolve(file));
+    }
+
+    boolean isExecutable(String file) {
+        return Descriptors.isExecutable(directory.resolve(file));
+    }
+
+    private boolean isDirectory(String file) {
+        return exists(file + "/.");
     }
 
     Optional<Problem> check(String file) {
@@ -62,12 +71,12 @@ record Interpreters(Optional<String> path) {
         if (depth > MAX_DEPTH) {
             return Optional.empty();
         }
-        var header = new String(Descriptors.read(file, 0, HEADER_LENGTH), StandardCharsets.ISO_8859_1);
+        var header = new String(Descriptors.read(directory.resolve(file), 0, HEADER_LENGTH), StandardCharsets.ISO_8859_1);
         boolean isWholeFile = header.length() < HEADER_LENGTH; // The end of the file also ends the shebang line.
         var shebang = SHEBANG.matcher(isWholeFile ? header + "\n" : header);
         if (!shebang.lookingAt()) { // This is not a script, but a binary may need a dynamic loader.
-            return ElfLoader.of(file)
-                    .filter(loader -> !Descriptors.exists(loader))
+            return ElfLoader.of(directory.resolve(file))
+                    .filter(loader -> !exists(loader))
                     .map(loader -> new Problem(
                             NOT_FOUND,
                             file + " needs the dynamic loader " + loader
@@ -87,10 +96,10 @@ record Interpreters(Optional<String> path) {
     }
 
     private Optional<Problem> checkInterpreter(String script, String interpreter, int depth) {
-        if (!Descriptors.exists(interpreter)) {
+        if (!exists(interpreter)) {
             return Optional.of(missing(script, interpreter, ""));
         }
-        if (!Descriptors.isExecutable(interpreter) || isDirectory(interpreter)) {
+        if (!isExecutable(interpreter) || isDirectory(interpreter)) {
             return Optional.of(new Problem(
                     NOT_EXECUTABLE, script + " needs the interpreter " + interpreter + ", which is not executable."));
         }

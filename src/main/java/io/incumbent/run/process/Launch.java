@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Everything that is needed to start the program. The strings hold raw bytes, one per character, because Java would
@@ -24,6 +25,7 @@ import java.util.Map;
  */
 public record Launch(
         String file,
+        ProgramDirectory directory,
         List<String> arguments,
         List<String> environment,
         List<String> inheritedFiles,
@@ -34,7 +36,7 @@ public record Launch(
      * Resolves the command and builds the program's environment.
      *
      * @param variables the variables to add to the environment of this process
-     * @throws CommandLineException if the program or its interpreter is missing or not executable
+     * @throws CommandLineException if the program, its directory or its interpreter is missing or not executable
      */
     public static Launch of(List<String> command, Map<String, String> variables, boolean passSettings) {
         var rules = ProgramEnvironment.ofThisProcess(passSettings);
@@ -44,17 +46,24 @@ public record Launch(
         }
         var path =
                 environment.stream().filter(entry -> entry.startsWith("PATH=")).findFirst();
-        var file = ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())));
+        var directory = ProgramDirectory.capture(command.getFirst());
+        var file = ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())), directory);
+        directory.path().ifPresent(name -> {
+            environment.removeIf(entry -> entry.startsWith("PWD="));
+            environment.add("PWD=" + name);
+        });
         environment.removeIf(entry -> variables.containsKey(entry.split("=", 2)[0]));
         variables.forEach((name, value) -> environment.add(name + "=" + value));
         var files = InheritedFiles.all();
         var inherited = InheritedState.capture();
-        return new Launch(file, command, environment, files, inherited.openFileLimit(), inherited.signals());
+        return new Launch(file, directory, command, environment, files, inherited.openFileLimit(), inherited.signals());
     }
 
     public void write(DataOutputStream out) throws IOException {
         // Each list is written as its length in bytes, followed by its NUL-terminated strings.
-        for (var list : List.of(List.of(file), arguments, environment, inheritedFiles)) {
+        // The directory is optional, also because a running instance of 0.1.0 may start a supervisor from a newer jar.
+        var paths = Stream.concat(Stream.of(file), directory.path().stream()).toList();
+        for (var list : List.of(paths, arguments, environment, inheritedFiles)) {
             var bytes =
                     list.stream().map(value -> value + "\0").collect(joining()).getBytes(ISO_8859_1);
             out.writeInt(bytes.length);
@@ -66,8 +75,10 @@ public record Launch(
     }
 
     public static Launch read(DataInputStream in) throws IOException {
+        var paths = readList(in);
         return new Launch(
-                readList(in).getFirst(),
+                paths.getFirst(),
+                new ProgramDirectory(paths.stream().skip(1).findFirst()),
                 readList(in),
                 readList(in),
                 readList(in),

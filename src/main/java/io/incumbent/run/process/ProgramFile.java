@@ -3,7 +3,6 @@ package io.incumbent.run.process;
 import static io.incumbent.run.process.CommandLineException.NOT_EXECUTABLE;
 import static io.incumbent.run.process.CommandLineException.NOT_FOUND;
 
-import io.incumbent.platform.os.Descriptors;
 import java.util.Optional;
 
 /**
@@ -17,18 +16,19 @@ final class ProgramFile {
     private ProgramFile() {}
 
     /**
-     * Returns the path of the executable.
+     * Returns the path of the executable, which may be relative to the directory.
      *
      * @param path the colon-separated directories to search, if PATH is set
      * @throws CommandLineException if the command cannot be started
      */
-    static String find(String name, Optional<String> path) {
-        var candidates = Interpreters.candidates(name, path.orElse(DEFAULT_PATH));
+    static String find(String name, Optional<String> path, ProgramDirectory directory) {
+        directory.check();
+        var interpreters = new Interpreters(path, directory);
+        var candidates = interpreters.candidates(name, path.orElse(DEFAULT_PATH));
         if (candidates.isEmpty()) {
             throw new CommandLineException(NOT_FOUND, notFoundMessage(name));
         }
-        var executable = candidates.stream().filter(Descriptors::isExecutable).findFirst();
-        var interpreters = new Interpreters(path);
+        var executable = candidates.stream().filter(interpreters::isExecutable).findFirst();
         if (executable.isEmpty()) {
             // A problem with the interpreter is reported first, because chmod alone would not fix it.
             var file = candidates.getFirst();

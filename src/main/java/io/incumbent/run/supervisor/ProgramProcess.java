@@ -12,6 +12,7 @@ import io.incumbent.run.protocol.Supervision;
 import io.quarkus.runtime.ImageMode;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -77,6 +78,11 @@ public final class ProgramProcess {
                         .encode());
         var input = StandardInput.capture().redirect(options.inheritsInput());
         var builder = new ProcessBuilder(command).inheritIO().redirectInput(input);
+        var directory = options.directory();
+        if (directory.path().isPresent()) {
+            // A JVM cannot start in a deleted directory, which that of this process may be after a deployment.
+            builder.directory(directory.asFile().orElse(new File("/")));
+        }
         builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "LANG", "LC_ALL", "LC_CTYPE"));
         try {
             return new ProgramProcess(builder.start(), pipes, options.inheritsInput());

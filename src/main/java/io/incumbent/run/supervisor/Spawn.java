@@ -23,7 +23,7 @@ final class Spawn {
 
     /**
      * Starts the program and returns its process ID, or empty if the deadline has passed. This lowers the supervisor's
-     * own limit on open files, which the program inherits.
+     * own limit on open files and changes its working directory, both of which the program inherits.
      */
     static OptionalInt start(Launch launch, long deadline) throws IOException {
         for (var name : Objects.requireNonNull(new File("/proc/self/fd").list())) {
@@ -39,6 +39,7 @@ final class Spawn {
                 files.add(new OpenFile(descriptor, link, InheritedFiles.openFlags(Path.of(link))));
             }
         }
+        launch.directory().path().ifPresent(Descriptors::changeDirectory);
         OpenFileLimit.setSoft(launch.openFileLimit());
         return new PosixSpawn(launch.file(), launch.arguments(), launch.environment(), files, launch.signals())
                 .start(() -> Kernel.now() < deadline);
