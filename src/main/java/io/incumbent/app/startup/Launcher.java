@@ -1,6 +1,7 @@
 package io.incumbent.app.startup;
 
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.os.OrphanReaper;
 import io.incumbent.run.options.ProgramOptions;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
@@ -28,6 +29,7 @@ public class Launcher implements QuarkusApplication {
     /** Runs an instance or an observer until it is stopped. */
     public static void serve(RunMode mode, Optional<ProgramOptions> program, BiConsumer<Integer, Throwable> onExit) {
         request = new Request(mode, program, Optional.empty());
+        OrphanReaper.startIfInitProcess();
         Quarkus.run(null, onExit);
     }
 

@@ -19,6 +19,7 @@ public final class Processes {
     private static final int WEXITED = 4;
     private static final int WNOWAIT = 0x1000000;
     private static final int SIGINFO_LONGS = 16;
+    private static final int SI_PID_OFFSET = 16;
     private static final int TERM_SIGNAL_MASK = 0x7f;
     private static final int EXIT_CODE_SHIFT = 8;
     private static final int EXIT_CODE_MASK = 0xff;
@@ -93,6 +94,16 @@ public final class Processes {
     /** Reaps the child if it has exited, and returns whether it had. */
     public static boolean reap(long pid) {
         return Libc.WAITPID.call(pid, 0, WNOHANG) > 0;
+    }
+
+    /** Returns a child that has exited, if there is one, without reaping it. */
+    static OptionalInt exitedChild() {
+        try (var arena = Arena.ofConfined()) {
+            var info = arena.allocate(ValueLayout.JAVA_LONG, SIGINFO_LONGS);
+            // The process ID stays zero if no child has exited, or if the call fails because there are no children.
+            var _ = Libc.WAITID.call(P_ALL, 0, info.address(), WEXITED | WNOHANG | WNOWAIT);
+            return ifPositive(info.get(ValueLayout.JAVA_INT, SI_PID_OFFSET));
+        }
     }
 
     /** Returns whether this process has any children, including those that {@code /proc} hides from it. */

@@ -1,6 +1,7 @@
 package io.incumbent.platform.probe;
 
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.os.OrphanReaper;
 import io.incumbent.platform.os.Pipe;
 import io.incumbent.platform.os.SystemCallException;
 import io.incumbent.platform.time.Deadline;
@@ -52,9 +53,8 @@ public final class CommandOutput implements AutoCloseable {
 
     /** Starts the command, with its standard output and standard error connected to this object. */
     public Process start(ProcessBuilder command) throws IOException {
-        return command.redirectOutput(ProcessBuilder.Redirect.appendTo(fileOf(pipe.writeEnd())))
-                .redirectErrorStream(true)
-                .start();
+        return OrphanReaper.startChild(command.redirectOutput(ProcessBuilder.Redirect.appendTo(fileOf(pipe.writeEnd())))
+                .redirectErrorStream(true));
     }
 
     /** Reads until the command has exited or the timeout has elapsed, and returns whether it has exited. */

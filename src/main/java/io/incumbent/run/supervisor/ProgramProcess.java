@@ -2,6 +2,7 @@ package io.incumbent.run.supervisor;
 
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.os.OrphanReaper;
 import io.incumbent.platform.os.Processes;
 import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.process.Launch;
@@ -85,7 +86,7 @@ public final class ProgramProcess {
         }
         builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "LANG", "LC_ALL", "LC_CTYPE"));
         try {
-            return new ProgramProcess(builder.start(), pipes, options.inheritsInput());
+            return new ProgramProcess(OrphanReaper.startChild(builder), pipes, options.inheritsInput());
         } catch (IOException e) {
             pipes.close();
             throw e;
