@@ -16,6 +16,7 @@ const PROBLEM_LABELS: Record<string, string> = {
   job_overdue: "Job overdue",
   deliveries_failing: "Deliveries failing",
   dead_letters: "Dead letters",
+  leader_without_work: "Leader without work",
   standby_store_error: "Standby failing",
 };
 

@@ -1949,6 +1949,7 @@ components:
         added."
       type: string
       enum: [no_leader, work_failing, job_failed, job_overdue, deliveries_failing, dead_letters, standby_store_error,
+             leader_without_work,
         degraded]
     GroupList:
       description: All groups in the database.
@@ -2088,7 +2089,7 @@ components:
         role: {type: string, examples: [standby],
           description: "One of `leader`, `standby`, `store_error` (it still bids, but keeps failing the check of a
             store), `suspended` (it holds the latest term but could not renew it),
-            `cordoned`, `cooldown`, `ineligible`, `detached`, `program_missing`,
+            `cordoned`, `cooldown`, `ineligible`, `detached`, `program_missing`, `no_work`,
             `unhealthy`, `backoff`, `stopped` or `no_heartbeat`. More
             values may be added."}
         roleLabel: {type: string, examples: [Standby], description: The role as text for display.}
@@ -2288,6 +2289,7 @@ components:
             Null for a gap."}
         whyLost: {type: [string, "null"], examples: [expired],
           description: "Why the leadership ended. One of `stepped_down`, `shutdown`, `unhealthy`, `failback`, `crashed`,
+            `no_work`,
             `exited`, `failed`, `detached`, `expired`, `superseded`, `split_brain` or `unverified`. More values may be
             added. Null while the period is ongoing, and for a gap."}
         cause: {type: [string, "null"], examples: [redis_unreachable],

@@ -11,7 +11,7 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
        i.priority, i.takes_orders, starts_with(i.nonce, :frequent_heartbeats_prefix) AS frequent_heartbeats,
        1000 * extract(epoch FROM i.stale_after) AS stale_after, 1000 * extract(epoch FROM i.ttl) AS ttl,
        1000 * extract(epoch FROM i.margin) AS margin, 1000 * extract(epoch FROM i.heartbeat) AS renew,
-       newer.*,
+       newer.*, to_jsonb(i) ->> 'work_kind' AS work_kind,
        (SELECT CASE WHEN own.lost_reason = 'expired' THEN own.lost_at END FROM leadership_history own
          WHERE own.group_name = i.group_name AND own.instance = i.instance
          ORDER BY own.term DESC LIMIT 1) AS term_expired_at,
@@ -26,7 +26,7 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
   LEFT JOIN instance_metadata i ON i.group_name = :group_name
    AND (:include_stale OR statement_timestamp() - i.last_heartbeat_at <= i.stale_after)
         AND (:include_stopped OR i.candidacy <> 'draining' OR i.instance = l.instance)
-  -- These columns are read through JSON, because the CLI also runs this before migrations 17 to 25 have added them.
+  -- These columns and work_kind are read through JSON, because the CLI also runs this before migrations 17 to 28.
   LEFT JOIN LATERAL jsonb_to_record(to_jsonb(l)) AS later (promotion_seen_at timestamptz, promotion_wait interval)
        ON true
   LEFT JOIN LATERAL jsonb_to_record(CASE WHEN i.candidacy = 'standing' OR i.instance = l.instance THEN to_jsonb(i) END)

@@ -5,11 +5,11 @@
 INSERT INTO instance_metadata AS i
     (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
      stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address,
-     can_consent, ride_through_obstacle, redis_replicas)
+     can_consent, ride_through_obstacle, work_kind, redis_replicas)
 VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
         :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
         :renew_interval_ms * interval '1 ms', :priority, 0, NULL, nullif(:address, ''),
-        :can_consent, :ride_through_obstacle,
+        :can_consent, :ride_through_obstacle, :work_kind,
         (SELECT max(redis_replicas) FROM instance_metadata WHERE group_name = :group_name))
 ON CONFLICT (instance) DO NOTHING;
 -- This is a separate statement, so that it sees the row of another process that registered the same ID concurrently.
@@ -25,11 +25,11 @@ SELECT coalesce((SELECT id FROM database_identity), '00000000-0000-0000-0000-000
 INSERT INTO instance_metadata AS i
     (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
      stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address,
-     can_consent, ride_through_obstacle, redis_replicas)
+     can_consent, ride_through_obstacle, work_kind, redis_replicas)
 VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
         :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
         :renew_interval_ms * interval '1 ms', :priority, :released_bid, nullif(:handover_message, ''),
-        nullif(:address, ''), :can_consent, :ride_through_obstacle, :redis_replicas)
+        nullif(:address, ''), :can_consent, :ride_through_obstacle, :work_kind, :redis_replicas)
 ON CONFLICT (instance) DO UPDATE SET
        candidacy = CASE WHEN excluded.candidacy = 'draining'
                           OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible',
@@ -51,7 +51,8 @@ ON CONFLICT (instance) DO UPDATE SET
 --
 -- After a promotion, no standby counts as confirmed until the leader has renewed its term on the new timeline. The
 -- successor's claim could otherwise have to wait.
-SELECT i.instance, i.priority, failures.*, coalesce(i.stands_by_for = :term AND i.last_heartbeat_at
+SELECT i.instance, i.priority, failures.*, kinds.*,
+       coalesce(i.stands_by_for = :term AND i.last_heartbeat_at
            BETWEEN clock_timestamp() - 2 * i.heartbeat AND clock_timestamp() + 2 * i.heartbeat, false)
        AND NOT EXISTS (SELECT FROM leadership WHERE group_name = :group_name AND timeline <> incumbent_timeline())
            AS confirmed
@@ -60,7 +61,11 @@ SELECT i.instance, i.priority, failures.*, coalesce(i.stands_by_for = :term AND 
            array_agg(abs(1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
                      ORDER BY f.term, f.failed_at, f.number) AS failure_ages,
            array_agg(f.quick ORDER BY f.term, f.failed_at, f.number) AS quick_failures
-      FROM instance_failures f WHERE f.instance = i.instance) failures
+      FROM instance_failures f WHERE f.instance = i.instance) failures CROSS JOIN (
+    SELECT coalesce(array_agg(m.instance), '{}') AS live_instances, coalesce(array_agg(m.work_kind), '{}') AS work_kinds
+      FROM instance_metadata m
+     WHERE m.group_name = :group_name AND m.instance <> :instance AND m.candidacy <> 'draining'
+       AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl) kinds
  WHERE v.group_name = :group_name AND v.may_take_over
    AND (i.priority IS NULL OR i.last_heartbeat_at >= clock_timestamp() - i.ttl)
  ORDER BY i.last_heartbeat_at DESC;

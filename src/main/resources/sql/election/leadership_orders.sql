@@ -5,7 +5,13 @@
 --
 -- An instance learns at its next poll that it has been uncordoned or that its cooldown has ended. Until it has written
 -- its row again, it is catching up: the row does not show whether it would accept a nomination.
-SELECT CASE WHEN v.may_take_over THEN '' WHEN v.stale THEN 'silent' ELSE v.candidacy END AS ineligibility_reason,
+--
+-- The kind of work is read through JSON, because the CLI also runs this before migration 28 has added the column.
+SELECT CASE WHEN v.may_take_over AND to_jsonb(i) ->> 'work_kind' = 'none' AND EXISTS (
+                 SELECT FROM leadership l JOIN instance_metadata holder USING (instance)
+                  WHERE l.group_name = v.group_name AND to_jsonb(holder) ->> 'work_kind' IN ('program', 'session'))
+            THEN 'no_work'
+            WHEN v.may_take_over THEN '' WHEN v.stale THEN 'silent' ELSE v.candidacy END AS ineligibility_reason,
        i.takes_orders,
        EXISTS (SELECT FROM (SELECT ordered_at FROM leadership_orders
                              WHERE group_name = v.group_name AND instance = i.instance AND action = 'uncordon'

@@ -43,6 +43,11 @@ standbys AS (
      WHERE m.group_name = :group_name AND m.instance <> :instance AND m.candidacy = 'standing'
        AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl
        AND NOT EXISTS (SELECT FROM leadership l WHERE l.group_name = m.group_name AND l.instance = m.instance)),
+kinds AS (
+    SELECT coalesce(array_agg(m.instance), '{}') AS live_instances, coalesce(array_agg(m.work_kind), '{}') AS work_kinds
+      FROM instance_metadata m
+     WHERE m.group_name = :group_name AND m.instance <> :instance AND m.candidacy <> 'draining'
+       AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl),
 -- After the clock was set back, a failure can lie in the future. It must not count as the most recent one until then.
 failures AS (
     SELECT array_agg(f.instance ORDER BY f.term, f.failed_at, f.number) AS failed_instances,
@@ -77,7 +82,7 @@ SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', f
        o.id, o.term, o.instance AS successor, o.forced,
        o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
        standbys.instances AS standby_instances, standbys.priorities AS standby_priorities,
-       standbys.locked AS standby_is_locked, failures.*,
+       standbys.locked AS standby_is_locked, failures.*, kinds.*,
        l.instance = :instance AS holds_term, members.*,
        CASE WHEN :lists_members AND l.instance = :instance
             THEN (SELECT max(redis_replicas) FROM instance_metadata WHERE group_name = :group_name)
@@ -85,7 +90,7 @@ SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', f
        (SELECT max(number) FROM work_failures WHERE instance = :instance) AS last_saved_failure,
        holder.candidacy IN ('standing', 'cordoned', 'backoff') AS holder_may_resume,
        (SELECT h.instance = :instance
-               AND coalesce(h.lost_reason, 'stepped_down') IN ('stepped_down', 'unhealthy', 'failback')
+               AND coalesce(h.lost_reason, 'stepped_down') IN ('stepped_down', 'unhealthy', 'failback', 'no_work')
           FROM leadership_history h
          WHERE h.group_name = :group_name AND h.lost_reason IS DISTINCT FROM 'unverified'
          ORDER BY h.term DESC LIMIT 1) AS awaiting_successor,
@@ -93,7 +98,7 @@ SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', f
            AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation AS reserved_for_self,
        left(CASE WHEN :nominee <> '' THEN (SELECT handover_message FROM instance_metadata WHERE instance = :nominee)
                  WHEN l.expires_at > clock_timestamp() THEN holder.handover_message END, 600) AS handover_message
-  FROM cooldown CROSS JOIN standbys CROSS JOIN failures CROSS JOIN members
+  FROM cooldown CROSS JOIN standbys CROSS JOIN kinds CROSS JOIN failures CROSS JOIN members
   LEFT JOIN instance_metadata i ON i.instance = :instance
   LEFT JOIN leadership l ON l.group_name = :group_name
   LEFT JOIN instance_metadata holder

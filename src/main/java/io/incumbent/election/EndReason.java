@@ -10,6 +10,9 @@ public enum EndReason {
     UNHEALTHY,
     /** The leader handed over to an instance of higher priority. */
     FAILBACK,
+    /** The leader had neither a program nor a session socket, and handed over to an instance that has one. */
+    NO_WORK,
+
     /** The leader shut down gracefully. */
     SHUTDOWN,
     /** The leader's process died. The next process to use the same runtime directory records this reason. */

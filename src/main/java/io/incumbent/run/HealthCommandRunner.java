@@ -51,11 +51,17 @@ final class HealthCommandRunner {
         return Optional.of(new ProgramProbes(
                 options.daemon().healthCommand(),
                 options.daemon().probes(),
-                (command, input, timeout) -> run(new Command(command, input, environment, options.directory(), timeout)),
+                (command, input, timeout) ->
+                        run(new Command(command, input, environment, options.directory(), timeout)),
                 vertx));
     }
 
-    private record Command(List<String> arguments, String input, ProgramEnvironment environment, ProgramDirectory directory, Duration timeout) {}
+    private record Command(
+            List<String> arguments,
+            String input,
+            ProgramEnvironment environment,
+            ProgramDirectory directory,
+            Duration timeout) {}
 
     /** Sets the program to check and its variables. Must be called before each start of the program. */
     void setTarget(ProgramProcess program, Map<String, String> variables) {

@@ -139,7 +139,8 @@ class ChartRunTest {
     @Test
     void exitCodeZeroIsAFailureUnlessItIsExpected() throws Exception {
         assertThat(command(pod(chart.render()))).contains("--exit-zero=failure");
-        assertThat(command(pod(chart.render("incumbent.run.exitZero=expected")))).contains("--exit-zero=expected");
+        assertThat(command(pod(chart.render("incumbent.run.exitZero=expected"))))
+                .contains("--exit-zero=expected");
     }
 
     @Test

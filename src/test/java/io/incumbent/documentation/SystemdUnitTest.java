@@ -37,6 +37,12 @@ class SystemdUnitTest {
                         TestCli.programOptions(command.split(" ")).stopTimeout().plusSeconds(10));
     }
 
+    /** The kernel resolves a symbolic link in the working directory, so Incumbent needs its name to follow it. */
+    @Test
+    void unitNamesItsWorkingDirectoryInPwd() {
+        assertThat(unit).contains("\nWorkingDirectory=/opt/%i\n", "\nEnvironment=PWD=/opt/%i\n");
+    }
+
     @Test
     void doesNotRestrictProgramPrivileges() {
         assertThat(unit)

@@ -118,7 +118,7 @@ class FailedHandoverTest {
         assertThat(group.stepDown(leader, 0).statusCode())
                 .as(group.cluster::logs)
                 .isEqualTo(200);
-        group.awaitLeadership(standby);
+        group.cluster.awaitLeadership(standby);
         assertThat(group.endReasons()).containsExactly("stepped_down", "null");
     }
 
@@ -130,7 +130,7 @@ class FailedHandoverTest {
                         InstanceCluster.STALL_TOLERANT_TIMINGS, Map.of("INCUMBENT_QUERY_TIMEOUT", "8s")));
         leader = group.cluster.run(Map.of(), "run", "--http", "--", "sh", "-c", SLOW_PROGRAM, directory.toString());
         awaitFile("started");
-        standby = group.cluster.start();
+        standby = group.cluster.run(Map.of(), "run", "--http", "--", "sleep", "600");
         group.awaitStandby(standby);
     }
 

@@ -5,6 +5,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
@@ -106,7 +107,7 @@ public final class LeadershipStoreFixture {
                 election.leaseStore(),
                 TestConfig.of(InstanceHeartbeatConfig.class, settings),
                 System::nanoTime,
-                new Advertisement(new Eligibility(System::nanoTime, _ -> {}, true), 0, Optional.empty()),
+                new Advertisement(new Eligibility(System::nanoTime, _ -> {}, true), 0, WorkKind.NONE, Optional.empty()),
                 syncMeters);
     }
 
@@ -179,7 +180,7 @@ public final class LeadershipStoreFixture {
         }
 
         Instance(String url, InstanceIdentity identity, Duration ttl, Duration staleAfter, int priority) {
-            this.advertisement = new Advertisement(eligibility, priority, Optional.empty());
+            this.advertisement = new Advertisement(eligibility, priority, WorkKind.NONE, Optional.empty());
             this.url = url;
             this.identity = identity;
             this.instanceTable = new InstanceTable(identity, timing(ttl), staleAfter, () -> 27, advertisement);
@@ -293,7 +294,7 @@ public final class LeadershipStoreFixture {
         }
 
         Poll poll(Set<Long> rejectedCommands, Optional<String> nominee) {
-            var query = new PollQuery(identity, true, Optional::empty);
+            var query = new PollQuery(identity, advertisement.workKind(), true, Optional::empty);
             return withConnection(connection -> query.poll(connection, rejectedCommands, nominee));
         }
 

@@ -13,6 +13,7 @@ import io.incumbent.election.FencedWork;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.fence.Fence;
 import io.incumbent.election.fence.FenceConfig;
@@ -115,7 +116,7 @@ public final class TestCoordinator implements AutoCloseable {
         redis = RedisClients.create(vertx, redisServer.url());
         connections = new ConnectionPool(trafficPool, poolConfig, meters);
 
-        var advertisement = beans.advertisement(instance, new AdvertisedAddress(Optional.empty()), ticker, inbox);
+        var advertisement = beans.advertisement(instance, WorkKind.NONE, new AdvertisedAddress(Optional.empty()), ticker, inbox);
         var syncMeters = new SyncMeters(meters, ticker, config.leaseStore());
         var electionConnections = new ElectionConnections(
                 electionPool, readBackDataSource, new SearchPath(Optional.empty()), connections, timing, syncMeters);

@@ -252,6 +252,7 @@ final class PostgresOperatorService implements OperatorService {
             case "silent" -> "it has stopped sending heartbeats";
             case "draining" -> "it is shutting down";
             case "program_missing" -> "its program is missing or not executable; its log names the file";
+            case "no_work" -> "it has neither a program nor a session socket, so the work would stop";
             case "backoff" -> "its application has recently been unhealthy; uncordon it to end the backoff";
             default -> "it is " + ineligibilityReason.get();
         };

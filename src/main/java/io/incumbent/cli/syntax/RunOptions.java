@@ -66,7 +66,7 @@ public final class RunOptions {
                         EXIT_ZERO,
                         "MEANING",
                         "What it means when the program exits with code 0 without being told to stop (by default,"
- + " failure with --restart, and otherwise expected)",
+                                + " failure with --restart, and otherwise expected)",
                         List.of("failure", "expected")),
                 ArgSpecs.text(HEALTH_CMD, "COMMAND", """
                         A shell command that exits with code 0 if the running program is healthy. It takes precedence \

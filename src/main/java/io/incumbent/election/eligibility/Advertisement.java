@@ -1,5 +1,7 @@
 package io.incumbent.election.eligibility;
 
+import io.incumbent.election.WorkKind;
+import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.Rank;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,14 +13,16 @@ public final class Advertisement {
 
     private final Eligibility eligibility;
     private final int priority;
+    private final WorkKind workKind;
     private final Optional<String> address;
     private final AtomicLong changes = new AtomicLong();
     private volatile Optional<String> handoverMessage = Optional.empty();
     private volatile RideThroughReport rideThrough = RideThroughReport.WITHOUT_REDIS;
 
-    public Advertisement(Eligibility eligibility, int priority, Optional<String> address) {
+    public Advertisement(Eligibility eligibility, int priority, WorkKind workKind, Optional<String> address) {
         this.eligibility = eligibility;
         this.priority = priority;
+        this.workKind = workKind;
         this.address = address;
     }
 
@@ -34,13 +38,17 @@ public final class Advertisement {
         return priority;
     }
 
+    public WorkKind workKind() {
+        return workKind;
+    }
+
     /** Returns the URL of this instance's proxy, if it has one. */
     public Optional<String> address() {
         return address;
     }
 
-    public Rank rank() {
-        return new Rank(priority, eligibility.backoff().failures());
+    public Rank rank(GroupWork group) {
+        return new Rank(priority, eligibility.backoff().failures(), group.selfLacksWork());
     }
 
     /** Returns the handover message that is stored in the row, where a peer that missed the notification finds it. */

@@ -53,7 +53,7 @@ public final class Failback implements PollListener {
             handover.cancelPendingFailback();
         }
         var preferred = new TreeMap<>(poll.peers().standbys());
-        preferred.values().removeIf(rank -> rank.priority() <= priority);
+        preferred.values().removeIf(rank -> rank.priority() <= priority || rank.lacksWork());
         var currentTerm = role.verifiedRecord(sentAt).map(LeaderRecord::term);
         updateDueTimes(currentTerm, preferred.keySet(), sentAt);
         var successor = bestDueInstance(preferred, sentAt);

@@ -31,7 +31,7 @@ public final class FailedProgram implements ProgramFailover, PollListener {
     private final Threads threads;
     private final Handover handover;
 
-    private volatile Map<String, Rank> standbys = Map.of();
+    private volatile Poll.Peers peers = Poll.Peers.NONE;
 
     public FailedProgram(
             Advertisement advertisement, Timing timing, StoreAccess access, Threads threads, Handover handover) {
@@ -44,7 +44,7 @@ public final class FailedProgram implements ProgramFailover, PollListener {
 
     @Override
     public void onPoll(Poll poll, Role role, long sentAt) {
-        standbys = poll.peers().standbys();
+        peers = poll.peers();
     }
 
     @Override
@@ -90,8 +90,9 @@ public final class FailedProgram implements ProgramFailover, PollListener {
     /** A standby with a restart delay does not qualify, or work that fails everywhere would keep changing hosts. */
     private Optional<String> standbyThatCanStart() {
         var order = Rank.order(timing.renewInterval());
-        var own = advertisement.rank();
-        return standbys.entrySet().stream()
+        var known = peers;
+        var own = advertisement.rank(known.work());
+        return known.standbys().entrySet().stream()
                 .filter(it -> order.compare(it.getValue(), own) > 0)
                 .filter(it -> !it.getValue().failures().restartDelay().isPositive())
                 .max(Map.Entry.comparingByValue(order))

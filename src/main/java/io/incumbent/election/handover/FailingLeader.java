@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /**
  * Hands over a term in which the work is unhealthy or failing. The leader has the most recent failure, so every
- * eligible standby ranks above it. Without a standby, the leader keeps its term.
+ * eligible standby ranks above it, unless it lacks work. Without such a standby, the leader keeps its term.
  */
 public final class FailingLeader implements TransitionListener, PollListener {
 
@@ -52,7 +52,8 @@ public final class FailingLeader implements TransitionListener, PollListener {
 
     @Override
     public void onPoll(Poll poll, Role role, long sentAt) {
-        hasStandby = !poll.peers().standbys().isEmpty();
+        hasStandby =
+                !poll.peers().standbys().keySet().stream().allMatch(poll.peers().work()::wouldStopWork);
     }
 
     /** Attempts a handover after each new failure, and retries every renew interval while a standby is available. */

@@ -56,7 +56,7 @@ public final class HandoverWindow implements TransitionListener {
     private static boolean isPlannedStepDown(Role role) {
         return role instanceof Role.SteppingDown steppingDown
                 && switch (steppingDown.reason()) {
-                    case STEPPED_DOWN, UNHEALTHY, FAILBACK, SHUTDOWN, EXITED, FAILED, DETACHED -> true;
+                    case STEPPED_DOWN, UNHEALTHY, FAILBACK, NO_WORK, SHUTDOWN, EXITED, FAILED, DETACHED -> true;
                     case CRASHED, EXPIRED, SUPERSEDED, SPLIT_BRAIN, UNVERIFIED -> false;
                 };
     }

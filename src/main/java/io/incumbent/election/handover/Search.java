@@ -69,7 +69,9 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
                 request.isFailback() && standbys.rankOf(instance).failures().isBackingOff(renewInterval);
         boolean failedInSearch =
                 failures.stream().anyMatch(failure -> failure.instance().equals(instance));
-        return request.allowsSuccessor(instance) && !backingOff && !failedInSearch;
+        // A standby that lacks work would only hand the term back, so it is chosen only if this term ends anyway.
+        boolean stopsWork = !request.forced() && standbys.work().wouldStopWork(instance);
+        return request.allowsSuccessor(instance) && !backingOff && !failedInSearch && !stopsWork;
     }
 
     boolean hasMaxBackoff() {

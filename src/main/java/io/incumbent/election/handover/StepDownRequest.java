@@ -62,6 +62,11 @@ record StepDownRequest(
         return voluntary(EndReason.FAILED, term, Optional.of(successor), StopLimit.ENFORCE);
     }
 
+    /** Returns the request for a leader that has neither a program nor a session socket, unlike the successor. */
+    static StepDownRequest withoutWork(Term term, String successor) {
+        return voluntary(EndReason.NO_WORK, term, Optional.of(successor));
+    }
+
     /** Returns the request to hand over to an instance of higher priority. */
     static StepDownRequest failback(Term term, String successor) {
         return voluntary(EndReason.FAILBACK, term, Optional.of(successor), StopLimit.WAIT);

@@ -1,6 +1,7 @@
 package io.incumbent.election.history;
 
 import io.incumbent.election.LeadershipState.Pause;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.store.StoreError;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,6 +66,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             boolean frequentHeartbeats,
             String candidacy,
             int priority,
+            WorkKind workKind,
             boolean supportsCommands,
             boolean inCooldown,
             Optional<Instant> termExpiredAt,

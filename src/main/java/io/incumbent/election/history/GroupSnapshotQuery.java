@@ -1,6 +1,7 @@
 package io.incumbent.election.history;
 
 import io.incumbent.election.LeadershipState.Pause;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.RideThroughRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
@@ -90,6 +91,7 @@ public final class GroupSnapshotQuery {
                 row.getBoolean("frequent_heartbeats"),
                 row.getString("candidacy"),
                 row.getInt("priority"),
+                WorkKind.ofKey(Sql.optionalString(row, "work_kind")),
                 row.getBoolean("takes_orders"),
                 row.getBoolean("in_cooldown"),
                 Sql.optionalInstant(row, "term_expired_at"),

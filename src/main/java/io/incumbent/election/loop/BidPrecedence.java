@@ -1,5 +1,6 @@
 package io.incumbent.election.loop;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
@@ -113,11 +114,16 @@ public final class BidPrecedence implements TransitionListener, PollListener {
      *
      * <p>An instance that ranks last because its work has failed takes the longest delay if the best standby does not
      * also rank last. That standby may not know of the failed work yet, and may still be deferring to this instance.
+     * An instance that lacks work always takes the longest delay, because an instance whose session has just failed
+     * can become eligible again before any poll shows it.
      */
     private Duration delayByRank(long now) {
         var known = polled;
         var interval = timing.renewInterval();
-        var own = advertisement.rank();
+        var own = advertisement.rank(known.peers().work());
+        if (own.lacksWork()) {
+            return FIRST_DELAY.plus(DELAY_STEP.multipliedBy(MAX_STEPS));
+        }
         var ranks = new TreeSet<>(Rank.order(interval)); // From the worst to the best.
         known.peers().standbys().values().forEach(rank -> ranks.add(rank.after(Duration.ofNanos(now - known.at()))));
         var better = ranks.tailSet(own, false);
@@ -151,6 +157,21 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         } else {
             bidIfWaitIsOver(step.role(), now);
         }
+        if (before instanceof Role.SteppingDown ended && step.role() instanceof Role.Standby && isOwnSuccessor(ended)) {
+            inbox.accept(new Event.ReleaseNotified(/* isSuccessor= */ true));
+        }
+    }
+
+    /**
+     * After its session has ended, an instance normally lets the standbys bid first. It must not do so for standbys that
+     * lack work, which would hand the term back after every failure.
+     */
+    private boolean isOwnSuccessor(Role.SteppingDown ended) {
+        var peers = polled.peers();
+        return (ended.reason() == EndReason.FAILED || ended.reason() == EndReason.DETACHED)
+                && ended.successor().isEmpty()
+                && peers.work().others().keySet().stream().anyMatch(peers.work()::lacksWork)
+                && peers.standbys().values().stream().allMatch(Rank::lacksWork);
     }
 
     private void endOutageAfterResumeWindow(long now) {

@@ -98,6 +98,7 @@ public final class LeaderChangeLog implements TransitionListener {
             case DETACHED -> "the previous leader's application detached";
             case FAILED -> "the work failed on the previous leader";
             case FAILBACK -> "this instance has a higher priority";
+            case NO_WORK -> "the previous leader had neither a program nor a session socket";
             case SHUTDOWN -> "the previous leader shut down";
             case CRASHED -> "the previous leader crashed";
             case EXITED -> "the previous leader's program exited";

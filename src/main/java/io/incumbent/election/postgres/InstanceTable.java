@@ -3,21 +3,25 @@ package io.incumbent.election.postgres;
 import io.incumbent.election.Bid;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.TermStore.Standbys;
 import io.incumbent.election.work.WorkTracker.WorkStart;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
@@ -96,7 +100,9 @@ public record InstanceTable(
         var confirmed = new ArrayList<String>();
         var priorities = new HashMap<String, Integer>();
         var failures = new HashMap<String, RecentFailures>();
+        var kinds = new HashMap<String, WorkKind>();
         Sql.RowMapper<String> readInstance = row -> {
+            kinds.putAll(readWorkKinds(row));
             failures.putAll(FailureTable.read(row));
             var instance = row.getString("instance");
             if (row.getBoolean("confirmed")) {
@@ -108,9 +114,23 @@ public record InstanceTable(
             return instance;
         };
         var standbys = heartbeat()
-                .then(LIST_STANDBYS.with("group_name", identity.group()).with("term", term.number()))
+                .then(LIST_STANDBYS
+                        .with("group_name", identity.group())
+                        .with("instance", identity.instance())
+                        .with("term", term.number()))
                 .query(connection, readInstance);
-        return new Standbys(confirmed, standbys, priorities, failures);
+        return new Standbys(confirmed, standbys, priorities, failures, new GroupWork(advertisement.workKind(), kinds));
+    }
+
+    /** Reads the kinds of work of the other live instances. */
+    static Map<String, WorkKind> readWorkKinds(ResultSet row) throws SQLException {
+        var instances = (String[]) row.getArray("live_instances").getArray();
+        var keys = (String[]) row.getArray("work_kinds").getArray();
+        var kinds = new HashMap<String, WorkKind>();
+        for (int i = 0; i < instances.length; i++) {
+            kinds.put(instances[i], WorkKind.ofKey(Optional.ofNullable(keys[i])));
+        }
+        return kinds;
     }
 
     /** Releases the term of crashed instances. Only this cleanup writes to the rows of another instance. */
@@ -137,6 +157,7 @@ public record InstanceTable(
                 .with("nonce", FREQUENT_HEARTBEATS_PREFIX + identity.nonce())
                 .with("candidacy", advertisement.candidacy())
                 .with("priority", advertisement.priority())
+                .with("work_kind", advertisement.workKind().key())
                 .with("address", advertisement.address().orElse(""))
                 .with("can_consent", advertisement.rideThrough().canConsent())
                 .with(

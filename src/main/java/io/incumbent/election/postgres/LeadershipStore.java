@@ -85,6 +85,7 @@ public final class LeadershipStore implements TermStore {
         this.gapTable = new GapTable(identity);
         this.pollQuery = new PollQuery(
                 identity,
+                advertisement.workKind(),
                 timing.ridesThroughDatabaseOutage(),
                 () -> eligibility.current().storeError());
         this.readBackConnection = new ReadBackConnection(connections.fresh(), ticker);

@@ -2,7 +2,9 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.protocol.Event.Member;
+import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Poll.ActiveCommands;
 import io.incumbent.election.store.Poll.ActiveCommands.Pause;
@@ -34,7 +36,8 @@ import java.util.stream.IntStream;
  * @param listsMembers whether the leader also reads the instances whose consent it needs for a ride-through
  * @param storeError supplies the result of this instance's store check, which each poll publishes
  */
-record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optional<StoreError>> storeError) {
+record PollQuery(
+        InstanceIdentity identity, WorkKind workKind, boolean listsMembers, Supplier<Optional<StoreError>> storeError) {
 
     private static final String FILE = "election/poll.sql";
     private static final SqlStatement POLL = SqlStatement.load(FILE, "poll").expendable();
@@ -92,13 +95,18 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optio
                 List.copyOf(stepDowns));
     }
 
-    private static Peers readPeers(ResultSet row, Map<String, RecentFailures> failures) throws SQLException {
+    private Peers readPeers(ResultSet row, Map<String, RecentFailures> failures) throws SQLException {
         var instances = (String[]) row.getArray("standby_instances").getArray();
         var priorities = (Integer[]) row.getArray("standby_priorities").getArray();
+        var work = new GroupWork(workKind, InstanceTable.readWorkKinds(row));
         var standbys = new TreeMap<String, Rank>();
         for (int i = 0; i < instances.length; i++) {
             standbys.put(
-                    instances[i], new Rank(priorities[i], failures.getOrDefault(instances[i], RecentFailures.NONE)));
+                    instances[i],
+                    new Rank(
+                            priorities[i],
+                            failures.getOrDefault(instances[i], RecentFailures.NONE),
+                            work.lacksWork(instances[i])));
         }
         return new Peers(
                 standbys,
@@ -106,7 +114,8 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optio
                 row.getBoolean("holder_may_resume"),
                 row.getBoolean("awaiting_successor"),
                 row.getBoolean("reserved_for_self"),
-                Sql.optionalString(row, "handover_message"));
+                Sql.optionalString(row, "handover_message"),
+                work);
     }
 
     private static Membership readMembership(ResultSet row) throws SQLException {

@@ -63,6 +63,7 @@ public record GroupStatus(
     public enum Problem {
         NO_LEADER,
         WORK_FAILING,
+        LEADER_WITHOUT_WORK,
         JOB_FAILED,
         JOB_OVERDUE,
         DELIVERIES_FAILING,
@@ -73,7 +74,7 @@ public record GroupStatus(
 
         boolean replacesDegraded() {
             return switch (this) {
-                case NO_LEADER, WORK_FAILING, JOB_FAILED, JOB_OVERDUE -> true;
+                case NO_LEADER, WORK_FAILING, LEADER_WITHOUT_WORK, JOB_FAILED, JOB_OVERDUE -> true;
                 case DELIVERIES_FAILING, DEAD_LETTERS, STANDBY_STORE_ERROR, DEGRADED -> false;
             };
         }

@@ -56,6 +56,8 @@ public record InstanceStatus(
         INELIGIBLE("Ineligible"),
         /** The instance accepts application sessions, but none is ready to work. */
         DETACHED("Waiting for its application"),
+        /** The instance has neither a program nor a session socket, although a live member has one. It bids last. */
+        NO_WORK("No program or session socket"),
         /** The program, its directory or its interpreter is missing or not executable. */
         PROGRAM_MISSING("Program missing or not executable"),
         UNHEALTHY("Application unhealthy"),

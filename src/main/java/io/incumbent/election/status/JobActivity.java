@@ -57,8 +57,15 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
                 || snapshot.instances().stream().anyMatch(row -> switch (roles.roleOf(row)) {
                     case SUSPENDED -> true;
                     case LEADER, STOPPED, NO_HEARTBEAT, INELIGIBLE -> false;
-                    case STANDBY, STORE_ERROR, CORDONED, COOLDOWN, DETACHED, PROGRAM_MISSING, UNHEALTHY, BACKOFF ->
-                        hasWaitedTooLong(row, term);
+                    case STANDBY,
+                            STORE_ERROR,
+                            CORDONED,
+                            COOLDOWN,
+                            DETACHED,
+                            NO_WORK,
+                            PROGRAM_MISSING,
+                            UNHEALTHY,
+                            BACKOFF -> hasWaitedTooLong(row, term);
                 });
     }
 

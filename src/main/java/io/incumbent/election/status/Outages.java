@@ -25,11 +25,11 @@ import java.util.Set;
 final class Outages {
 
     private static final String EXPIRED = "expired";
-    private static final Set<String> PLANNED = Set.of("stepped_down", "shutdown", "failback");
+    private static final Set<String> PLANNED = Set.of("stepped_down", "shutdown", "failback", "no_work");
 
     /** The release reasons that imply that the leader was able to act until it released its term. */
     private static final Set<String> GRACEFUL =
-            Set.of("stepped_down", "shutdown", "failback", "exited", "failed", "detached", "unhealthy");
+            Set.of("stepped_down", "shutdown", "failback", "no_work", "exited", "failed", "detached", "unhealthy");
 
     private Outages() {}
 
@@ -130,6 +130,7 @@ final class Outages {
             case "shutdown" -> "shut down";
             case "stepped_down" -> "stepped down";
             case "failback" -> "handed over to an instance of higher priority";
+            case "no_work" -> "handed over because it had neither a program nor a session socket";
             case "exited" -> "stepped down because its program exited";
             case "failed" -> "stepped down because its work failed";
             case "detached" -> "stepped down because its application session ended";

@@ -3,6 +3,7 @@ package io.incumbent.election.status;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.OperatorAction;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
@@ -159,7 +160,12 @@ public final class Roles {
             return Role.SUSPENDED;
         }
         return switch (row.candidacy()) {
-            case "standing" -> row.storeError().isPresent() ? Role.STORE_ERROR : Role.STANDBY;
+            case "standing" -> {
+                if (lacksWork(row)) {
+                    yield Role.NO_WORK;
+                }
+                yield row.storeError().isPresent() ? Role.STORE_ERROR : Role.STANDBY;
+            }
             case "cordoned" -> Role.CORDONED;
             case "detached" -> Role.DETACHED;
             case "program_missing" -> Role.PROGRAM_MISSING;
@@ -167,6 +173,14 @@ public final class Roles {
             case "backoff" -> Role.BACKOFF;
             default -> row.inCooldown() ? Role.COOLDOWN : Role.INELIGIBLE;
         };
+    }
+
+    /** Returns whether an instance has neither a program nor a session socket, although a live member has one. */
+    boolean lacksWork(InstanceRow row) {
+        return row.workKind() == WorkKind.NONE
+                && snapshot.instances().stream()
+                        .filter(other -> !other.candidacy().equals("draining") && !heartbeatIsOverdue(other))
+                        .anyMatch(other -> other.workKind().isContinuous());
     }
 
     private Duration heartbeatAge(InstanceRow row) {

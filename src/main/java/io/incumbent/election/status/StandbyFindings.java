@@ -22,6 +22,24 @@ record StandbyFindings(List<InstanceStatus> instances) {
     private static final String STORE_ERROR_ACTION =
             "Read the standby's log for the error and its fix, or run 'incumbent check' on its host.";
 
+    private static final String NO_WORK_ACTION = "Run the program or set incumbent.application.socket on every"
+            + " instance of the group, or give the other instances a group of their own.";
+
+    /** Reports a leader that has neither a program nor a session socket, although a live member has one. */
+    Finding leaderWithoutWork(Leader leader) {
+        var reason =
+                "The work is not running, because %s has neither a program nor a session socket. It hands over as soon as an instance with one can take over."
+                        .formatted(leader.name());
+        var action = NO_WORK_ACTION;
+        if (!hasRole(Role.STANDBY)) {
+            reason += " " + describeOtherInstances();
+            action = actionForIneligibleInstance().map(first -> first + " ").orElse("") + action;
+        }
+        return Finding.degraded(Problem.LEADER_WITHOUT_WORK, "no program or session socket", reason)
+                .withAction(action)
+                .withRunbook("IncumbentGroupDegraded");
+    }
+
     /** Returns what would happen if the leader failed. */
     Finding availability(Leader leader, Optional<Duration> worstCaseFailover) {
         long standbys = instances.stream().filter(InstanceStatus::mayTakeOver).count();
@@ -90,6 +108,11 @@ record StandbyFindings(List<InstanceStatus> instances) {
     }
 
     Optional<String> actionForMissingStandby() {
+        return actionForIneligibleInstance()
+                .or(() -> hasRole(Role.NO_WORK) ? Optional.of(NO_WORK_ACTION) : Optional.empty());
+    }
+
+    private Optional<String> actionForIneligibleInstance() {
         if (instances.stream().anyMatch(instance -> instance.storeError() != null)) {
             return Optional.of(STORE_ERROR_ACTION);
         }

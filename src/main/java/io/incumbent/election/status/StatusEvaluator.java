@@ -119,6 +119,9 @@ public final class StatusEvaluator {
         var findings = new ArrayList<Finding>();
         var threat = election.threatTo(current);
         threat.ifPresent(findings::add);
+        if (lacksWork(current)) {
+            findings.add(standbys.leaderWithoutWork(current));
+        }
         findings.addAll(work.findings(leaderWithKnownWork()));
         // Describe the failover only if it is not paused, and no finding so far has determined the group's state.
         boolean describesFailover = pause.isEmpty()
@@ -140,6 +143,11 @@ public final class StatusEvaluator {
                 .map(StatusEvaluator::unsafeRideThrough)
                 .ifPresent(findings::add);
         return findings;
+    }
+
+    private boolean lacksWork(Leader current) {
+        var row = evidence.snapshot().flatMap(snapshot -> snapshot.instance(current.instance()));
+        return row.isPresent() && roles.orElseThrow().lacksWork(row.get());
     }
 
     private List<Finding> findingsWithoutLeader() {

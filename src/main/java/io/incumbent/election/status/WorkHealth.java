@@ -228,7 +228,9 @@ public final class WorkHealth {
             // Release 0.1.0 stores "exited_early" for an exit with code 0 right after the start.
             case "exited", "exited_early" ->
                 "the program exited with code " + failure.exitCode()
-                        + (Objects.equals(failure.exitCode(), 0) ? ", which needs --exit-zero=expected if it is normal" : "");
+                        + (Objects.equals(failure.exitCode(), 0)
+                                ? ", which needs --exit-zero=expected if it is normal"
+                                : "");
             case "reported" -> "the application reported a failure";
             case "disconnected" -> "the application disconnected";
             case "unresponsive" -> "the application stopped responding";

@@ -40,9 +40,11 @@ public record Poll(
             boolean holderMayResume,
             boolean awaitingSuccessor,
             boolean reservedForSelf,
-            Optional<String> handoverMessage) {
+            Optional<String> handoverMessage,
+            GroupWork work) {
 
-        public static final Peers NONE = new Peers(Map.of(), false, false, false, false, Optional.empty());
+        public static final Peers NONE =
+                new Peers(Map.of(), false, false, false, false, Optional.empty(), GroupWork.UNKNOWN);
     }
 
     /**

@@ -159,10 +159,14 @@ public interface TermStore {
             List<String> confirmed,
             List<String> alive,
             Map<String, Integer> priorities,
-            Map<String, RecentFailures> failures) {
+            Map<String, RecentFailures> failures,
+            GroupWork work) {
 
         public Rank rankOf(String instance) {
-            return new Rank(priorities.getOrDefault(instance, 0), failures.getOrDefault(instance, RecentFailures.NONE));
+            return new Rank(
+                    priorities.getOrDefault(instance, 0),
+                    failures.getOrDefault(instance, RecentFailures.NONE),
+                    work.lacksWork(instance));
         }
 
         /**

@@ -4,6 +4,7 @@ import io.incumbent.election.AdvertisedAddress;
 import io.incumbent.election.ElectionProperties;
 import io.incumbent.election.FenceTimeout;
 import io.incumbent.election.ProgramFailover;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.ApplicationConfig;
@@ -106,9 +107,10 @@ final class CoordinatorBeans {
 
     @Produces
     @Singleton
-    Advertisement advertisement(InstanceConfig instance, AdvertisedAddress address, Ticker ticker, Inbox inbox) {
+    Advertisement advertisement(
+            InstanceConfig instance, WorkKind work, AdvertisedAddress address, Ticker ticker, Inbox inbox) {
         return new Advertisement(
-                new Eligibility(ticker, inbox, instance.eligible()), instance.priority(), address.url());
+                new Eligibility(ticker, inbox, instance.eligible()), instance.priority(), work, address.url());
     }
 
     @Produces

@@ -13,6 +13,7 @@ import io.incumbent.election.handover.FailingLeader;
 import io.incumbent.election.handover.GroupPoller;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.handover.HandoverWindow;
+import io.incumbent.election.handover.LeaderWithoutWork;
 import io.incumbent.election.history.GapReport;
 import io.incumbent.election.loop.BidPrecedence;
 import io.incumbent.election.loop.BlockingTask;
@@ -122,6 +123,8 @@ public final class ElectionFactory {
         // The first update of the eligibility lets a program start, which needs the standbys of the same poll.
         var pollListeners =
                 new ArrayList<>(List.of(programFailover, updateEligibility, precedence, failingLeader, watchDuty));
+        pollListeners.add(new LeaderWithoutWork(
+                timing, advertisement.priority(), settings.failbackDelay().isPresent(), handover));
         settings.failbackDelay()
                 .ifPresent(delay -> pollListeners.add(new Failback(delay, timing, advertisement.priority(), handover)));
         var outlook = backend.consents().map(it -> new RideThroughOutlook(timing, it.replicas(), calls, advertisement));

@@ -76,7 +76,7 @@ public final class FailureBackoff {
     public synchronized RecentFailures failures() {
         var failures = saved.after(Duration.ofNanos(ticker.nanos() - polledAt));
         for (var entry : unsaved()) {
-                failures = failures.plus(entry.age(), entry.run().quick());
+            failures = failures.plus(entry.age(), entry.run().quick());
         }
         return failures.after(Duration.ZERO); // Forget the failures if the latest one is too old.
     }

@@ -47,8 +47,7 @@ record Interpreters(Optional<String> path, ProgramDirectory directory) {
         var files = name.contains("/")
                 ? Stream.of(name)
                 : Stream.of(searchPath.split(":", -1)).map(entry -> (entry.isEmpty() ? "." : entry) + "/" + name);
-        return files.filter(file -> exists(file) && !isDirectory(file))
-                .toList();
+        return files.filter(file -> exists(file) && !isDirectory(file)).toList();
     }
 
     private boolean exists(String file) {
@@ -71,7 +70,8 @@ record Interpreters(Optional<String> path, ProgramDirectory directory) {
         if (depth > MAX_DEPTH) {
             return Optional.empty();
         }
-        var header = new String(Descriptors.read(directory.resolve(file), 0, HEADER_LENGTH), StandardCharsets.ISO_8859_1);
+        var header =
+                new String(Descriptors.read(directory.resolve(file), 0, HEADER_LENGTH), StandardCharsets.ISO_8859_1);
         boolean isWholeFile = header.length() < HEADER_LENGTH; // The end of the file also ends the shebang line.
         var shebang = SHEBANG.matcher(isWholeFile ? header + "\n" : header);
         if (!shebang.lookingAt()) { // This is not a script, but a binary may need a dynamic loader.

@@ -47,7 +47,8 @@ public record Launch(
         var path =
                 environment.stream().filter(entry -> entry.startsWith("PATH=")).findFirst();
         var directory = ProgramDirectory.capture(command.getFirst());
-        var file = ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())), directory);
+        var file =
+                ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())), directory);
         directory.path().ifPresent(name -> {
             environment.removeIf(entry -> entry.startsWith("PWD="));
             environment.add("PWD=" + name);

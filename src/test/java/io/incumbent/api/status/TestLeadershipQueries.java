@@ -1,5 +1,6 @@
 package io.incumbent.api.status;
 
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
@@ -62,6 +63,7 @@ public class TestLeadershipQueries implements LeadershipQueries {
             true,
             "standing",
             0,
+            WorkKind.NONE,
             true,
             false,
             Optional.empty(),

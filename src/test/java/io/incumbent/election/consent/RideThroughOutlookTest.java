@@ -7,6 +7,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.RideThroughReport;
@@ -43,7 +44,7 @@ class RideThroughOutlookTest {
     private final Timing timing = SampleRoles.TIMING.withDatabaseRideThrough(Duration.ofMinutes(5));
     private final Election election = new Election(timing, new SplittableRandom(1));
     private final Advertisement advertisement =
-            new Advertisement(new Eligibility(() -> NOW, _ -> {}, true), 0, Optional.empty());
+            new Advertisement(new Eligibility(() -> NOW, _ -> {}, true), 0, WorkKind.NONE, Optional.empty());
     private final RedisReplicas replicas = new RedisReplicas(OptionalInt.of(0));
     private final RideThroughOutlook outlook = new RideThroughOutlook(
             timing,

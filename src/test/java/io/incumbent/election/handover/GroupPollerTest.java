@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.RecentFailures;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
@@ -115,7 +116,7 @@ class GroupPollerTest {
                 ticker,
                 Threads.VIRTUAL,
                 currentRole,
-                new Advertisement(eligibility, 0, Optional.empty()),
+                new Advertisement(eligibility, 0, WorkKind.NONE, Optional.empty()),
                 events::add,
                 stores,
                 new ClaimPreparation(stores, Threads.VIRTUAL),

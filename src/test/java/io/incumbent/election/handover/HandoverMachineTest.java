@@ -27,6 +27,7 @@ import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Notification.HandoverMessage;
 import io.incumbent.election.store.Notification.HandoverMessage.Kind;
@@ -131,7 +132,7 @@ class HandoverMachineTest {
         request(1, OPERATOR);
         elapse(seconds(3));
         assertThat(send(new HandoverEvent.StandbysListed(
-                        START, Optional.of(new Standbys(List.of(), List.of(), Map.of(), Map.of())))))
+                        START, Optional.of(new Standbys(List.of(), List.of(), Map.of(), Map.of(), GroupWork.UNKNOWN)))))
                 .isEmpty();
     }
 
@@ -225,7 +226,7 @@ class HandoverMachineTest {
     @Test
     void standbyOfEarlierReleaseIsNominatedInItsOwnFormat() {
         request(1, OPERATOR);
-        var standbys = new Standbys(List.of("a"), List.of("a"), Map.of(), Map.of());
+        var standbys = new Standbys(List.of("a"), List.of("a"), Map.of(), Map.of(), GroupWork.UNKNOWN);
 
         assertThat(send(new HandoverEvent.StandbysListed(now, Optional.of(standbys))))
                 .containsExactly(DRAIN);
@@ -486,7 +487,9 @@ class HandoverMachineTest {
     private List<HandoverCommand> listed(String... standbys) {
         var priorities = Stream.of(standbys).collect(Collectors.toMap(standby -> standby, _ -> 0));
         return send(new HandoverEvent.StandbysListed(
-                now, Optional.of(new Standbys(List.of(standbys), List.of(standbys), priorities, Map.of()))));
+                now,
+                Optional.of(
+                        new Standbys(List.of(standbys), List.of(standbys), priorities, Map.of(), GroupWork.UNKNOWN))));
     }
 
     private List<HandoverCommand> drained() {

@@ -8,6 +8,7 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.SampleRoles;
+import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Rank;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -70,7 +71,13 @@ class WatchDutyTest {
 
     private void poll(String standby, boolean locked) {
         var peers = new Poll.Peers(
-                Map.of(standby, new Rank(0, RecentFailures.NONE)), locked, true, false, false, Optional.empty());
+                Map.of(standby, new Rank(0, RecentFailures.NONE, false)),
+                locked,
+                true,
+                false,
+                false,
+                Optional.empty(),
+                GroupWork.UNKNOWN);
         duty.onPoll(new Poll(Poll.ActiveCommands.NONE, peers, RecentFailures.NONE, 0, Optional.empty()), role.get(), 0);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.EndReason;
 import io.incumbent.election.RecentFailures;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.protocol.Event.Member;
@@ -39,11 +40,28 @@ class PollQueryTest {
         assertThat(peers(reader).standbys())
                 .isEqualTo(Map.of(
                         "high",
-                        new Rank(5, RecentFailures.NONE),
+                        new Rank(5, RecentFailures.NONE, false),
                         "released",
-                        new Rank(0, RecentFailures.NONE),
+                        new Rank(0, RecentFailures.NONE, false),
                         "equal",
-                        new Rank(-1, RecentFailures.NONE)));
+                        new Rank(-1, RecentFailures.NONE, false)));
+    }
+
+    @Test
+    void listsTheKindsOfWorkOfLiveInstances() {
+        var reader = register("reader", 0);
+        List.of("plain", "detached", "silent", "draining", "released").forEach(id -> register(id, 0));
+        store.execute(
+                "UPDATE instance_metadata SET work_kind = 'session' WHERE instance NOT IN ('reader', 'plain')",
+                "UPDATE instance_metadata SET last_heartbeat_at = now() - 2 * ttl WHERE instance = 'silent'",
+                "UPDATE instance_metadata SET candidacy = instance WHERE instance IN ('detached', 'draining')",
+                "UPDATE instance_metadata SET work_kind = NULL WHERE instance = 'released'");
+
+        assertThat(peers(reader).work().others())
+                .isEqualTo(Map.of("plain", WorkKind.NONE, "detached", WorkKind.SESSION, "released", WorkKind.UNKNOWN));
+        assertThat(peers(reader).standbys())
+                .containsEntry("plain", new Rank(0, RecentFailures.NONE, true))
+                .containsEntry("released", new Rank(0, RecentFailures.NONE, false));
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 

@@ -12,6 +12,7 @@ import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
+import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.Poll.ActiveCommands;
 import io.incumbent.election.store.TermStore.Standbys;
 import io.incumbent.platform.time.Ticker;
@@ -293,7 +294,8 @@ final class FakeLeadershipStore {
                         .filter(instance -> isStandby(instance) && !instance.equals(leader))
                         .toList(),
                 Map.of(),
-                Map.of());
+                Map.of(),
+                GroupWork.UNKNOWN);
     }
 
     void release(Bid bid, Optional<Reservation> successor, long realTime) {

@@ -6,9 +6,11 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.Candidacy;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.protocol.Event.Member;
+import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Poll.ActiveCommands;
 import io.incumbent.election.store.Poll.ActiveCommands.StepDown;
@@ -41,7 +43,7 @@ import java.util.stream.Stream;
 final class FakePeers {
 
     private static final Set<EndReason> HANDOVERS =
-            EnumSet.of(EndReason.STEPPED_DOWN, EndReason.UNHEALTHY, EndReason.FAILBACK);
+            EnumSet.of(EndReason.STEPPED_DOWN, EndReason.UNHEALTHY, EndReason.FAILBACK, EndReason.NO_WORK);
 
     private final FakeLeadershipStore store;
     private final FakeWorkTables work;
@@ -53,6 +55,7 @@ final class FakePeers {
     private final Set<Long> rejected = new HashSet<>();
 
     private final Set<String> crashed = new HashSet<>();
+    private final Map<String, WorkKind> kinds = new HashMap<>();
     private final Map<String, RideThroughReport> reports = new HashMap<>();
 
     private record Row(int priority, Optional<String> message, long heartbeatAt, Duration ttl) {}
@@ -72,6 +75,7 @@ final class FakePeers {
         var own = instance.advertisement();
         work.heartbeat(instance.identity());
         writeReport(instance);
+        kinds.put(instance.toString(), own.workKind());
         work.writeState(instance.toString(), own.eligibility().work());
         rows.put(
                 instance.toString(),
@@ -164,7 +168,8 @@ final class FakePeers {
                                 .isPresent(),
                         awaitingSuccessor,
                         store.isReservedFor(new Bid(reader, 0)),
-                        peer.map(rows::get).flatMap(Row::message)),
+                        peer.map(rows::get).flatMap(Row::message),
+                        workSeenBy(reader)),
                 work.failuresOf(reader),
                 work.lastSaved(reader),
                 listsMembers && holder.equals(Optional.of(reader))
@@ -241,7 +246,22 @@ final class FakePeers {
                 .orElse(Duration.ZERO);
     }
 
+    GroupWork workSeenBy(String reader) {
+        var own = kinds.getOrDefault(reader, WorkKind.UNKNOWN);
+        var others = new TreeMap<>(kinds);
+        others.keySet().removeIf(instance -> instance.equals(reader) || !isLive(instance));
+        return own == WorkKind.UNKNOWN ? GroupWork.UNKNOWN : new GroupWork(own, others);
+    }
+
+    private boolean isLive(String instance) {
+        var row = requireNonNull(rows.get(instance));
+        return !crashed.contains(instance)
+                && !store.candidacy(instance).equals("draining")
+                && Math.abs(clock.nanos() - row.heartbeatAt()) <= row.ttl().toNanos();
+    }
+
     private Map<String, Rank> standbysOf(String reader, int priority) {
+        var group = workSeenBy(reader);
         var standbys = new TreeMap<String, Rank>();
         rows.forEach((instance, row) -> {
             if (!instance.equals(reader)
@@ -250,7 +270,9 @@ final class FakePeers {
                             || bug == PlantedBug.INELIGIBLE_INSTANCE_PREFERRED)
                     && Math.abs(clock.nanos() - row.heartbeatAt()) <= row.ttl().toNanos()) {
                 int bonus = bug == PlantedBug.EQUAL_PRIORITY_PREFERRED && row.priority() == priority ? 1 : 0;
-                standbys.put(instance, new Rank(row.priority() + bonus, work.failuresOf(instance)));
+                standbys.put(
+                        instance,
+                        new Rank(row.priority() + bonus, work.failuresOf(instance), group.lacksWork(instance)));
             }
         });
         return standbys;

@@ -15,6 +15,7 @@ class MutantFragmentTest {
         var mutants = new ArrayList<>(CoreMutantTest.MUTANTS);
         mutants.addAll(HandoverEnumerationTest.MUTANTS.keySet());
         mutants.add(PrecedenceTest.RESTARTS_WAIT);
+        mutants.addAll(InstanceWithoutWorkTest.MUTANTS);
         mutants.addAll(SupervisorSimulationTest.MUTANTS);
 
         assertAll(mutants.stream().<Executable>map(mutant -> mutant::locate));

@@ -33,6 +33,10 @@ final class Priorities {
         return simulation.workload().dependsOnHost() ? byHost.computeIfAbsent(name, _ -> draw()) : draw();
     }
 
+    void assign(String host, int priority) {
+        byHost.put(host, priority);
+    }
+
     private int draw() {
         return simulation
                 .setup()

@@ -45,7 +45,9 @@ final class SessionSimulator {
     }
 
     void start(SimulatedInstance instance) {
-        applications.add(new SimulatedApplication(this, simulation, instance));
+        if (instance.sessions().isPresent()) {
+            applications.add(new SimulatedApplication(this, simulation, instance));
+        }
     }
 
     void onInstanceCrash(SimulatedInstance instance) {

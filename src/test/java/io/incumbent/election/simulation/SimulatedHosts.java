@@ -1,5 +1,6 @@
 package io.incumbent.election.simulation;
 
+import io.incumbent.election.WorkKind;
 import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ final class SimulatedHosts {
     private final Simulation simulation;
     private final List<String> names = new ArrayList<>();
     private final Map<String, Duration> timesToFailure = new HashMap<>();
+    private final Map<String, WorkKind> kinds = new HashMap<>();
     private final List<Execution> executions = new ArrayList<>();
 
     private Defect defect = Defect.CRASH;
@@ -27,6 +29,29 @@ final class SimulatedHosts {
     String add() {
         names.add("host" + names.size());
         return names.getLast();
+    }
+
+    /**
+     * Starts an instance on a new host whose work differs from the others'. With {@link WorkKind#UNKNOWN}, it has the
+     * same work, but neither records nor reads the kinds of work, like an earlier release.
+     */
+    SimulatedInstance startHost(WorkKind kind, int priority) {
+        var name = "host" + names.size();
+        kinds.put(name, kind);
+        simulation.priorities().assign(name, priority);
+        simulation.startInstance();
+        return simulation.instances().getLast();
+    }
+
+    WorkKind kindOf(String host) {
+        var workload = simulation.workload();
+        var usual = workload.isSession() ? WorkKind.SESSION : WorkKind.NONE;
+        return kinds.getOrDefault(host, workload.isProgram() ? WorkKind.PROGRAM : usual);
+    }
+
+    /** Returns whether a host has the workload of the run. */
+    boolean hasWorkload(String host) {
+        return kinds.getOrDefault(host, WorkKind.UNKNOWN) == WorkKind.UNKNOWN;
     }
 
     List<String> names() {

@@ -120,13 +120,18 @@ final class SimulatedInstance {
         this.advertisement = new Advertisement(
                 new Eligibility(this::now, this::handle, true),
                 simulation.priorities().draw(identity.name()),
+                simulation.hosts().kindOf(identity.name()),
                 Optional.empty());
         this.election = ElectionFactory.create(settings(), environment());
-        this.program = simulation.workload().isProgram()
+        this.program = simulation.workload().isProgram() && hasWorkload()
                 ? Optional.of(new SimulatedProgram(simulation, this, election))
                 : Optional.empty();
         election.handover().initialize(work, work.readinessTimeout());
         scheduleWakeUp();
+    }
+
+    private boolean hasWorkload() {
+        return simulation.hosts().hasWorkload(identity.name());
     }
 
     private ElectionSettings settings() {
@@ -167,8 +172,8 @@ final class SimulatedInstance {
                         Optional::empty),
                 new Environment.Host(
                         () -> directory.open(this, simulation.parameters().bug()),
-                        health.check(),
-                        simulation.sessions().map(SessionSimulator::stopTimeout)),
+                        hasWorkload() ? health.check() : Optional.empty(),
+                        hasWorkload() ? simulation.sessions().map(SessionSimulator::stopTimeout) : Optional.empty()),
                 new CompositeMeterRegistry(),
                 (before, event, step, _) -> {
                     simulation.checker().onStep(this, before, event, step);

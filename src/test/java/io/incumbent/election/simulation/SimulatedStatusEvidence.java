@@ -145,6 +145,7 @@ final class SimulatedStatusEvidence {
                         || (bug != PlantedBug.STATUS_WAITS_UNTIL_STALE && hasFrequentHeartbeats()),
                 store.candidacy(id),
                 0,
+                heartbeat.instance().advertisement().workKind(),
                 true,
                 false,
                 store.termExpiredAt(id).map(this::toInstant),

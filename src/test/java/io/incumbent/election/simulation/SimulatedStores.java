@@ -172,7 +172,8 @@ final class SimulatedStores {
                 simulation.parameters().bug() == PlantedBug.SUCCESSOR_NOT_CONFIRMED ? found.alive() : found.confirmed(),
                 found.alive(),
                 peers.priorities(),
-                found.alive().stream().collect(Collectors.toMap(Function.identity(), workTables::failuresOf)));
+                found.alive().stream().collect(Collectors.toMap(Function.identity(), workTables::failuresOf)),
+                peers.workSeenBy(leader.toString()));
     }
 
     TermResponse claim(Bid bid, Term highest, Duration ttl, Optional<Continuity> continuity) {

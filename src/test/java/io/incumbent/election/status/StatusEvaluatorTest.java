@@ -10,6 +10,7 @@ import io.incumbent.election.LeadershipState.Pause;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.LeadershipState.WaitingFor;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkKind;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.RideThroughRow;
@@ -52,6 +53,7 @@ class StatusEvaluatorTest {
     private boolean ridingThrough;
     private Optional<RideThroughRow> rideThrough = Optional.empty();
     private final Map<String, StoreError> storeErrors = new HashMap<>();
+    private final Map<String, WorkKind> workKinds = new HashMap<>();
     private final Map<String, Instant> startTimes = new HashMap<>();
 
     @ParameterizedTest
@@ -276,6 +278,30 @@ class StatusEvaluatorTest {
     }
 
     @Test
+    void leaderWithoutWorkIsDegradedWhileALiveMemberHasWork() {
+        workKinds.put(B, WorkKind.SESSION);
+
+        var status = evaluate(term(A, 1), instance(A, 1), instance(B, 1, "detached", false, Optional.empty()));
+
+        assertThat(status.state()).isEqualTo(State.DEGRADED);
+        assertThat(status.problems()).containsExactly(Problem.LEADER_WITHOUT_WORK);
+        assertThat(status.reason()).contains("web-0 has neither a program nor a session socket", "web-1 (waiting");
+        assertThat(status.action()).contains("Start the application", "incumbent.application.socket");
+        assertThat(evaluate(term(A, 1), instance(A, 1), instance(B, 10)).problems())
+                .isEmpty();
+    }
+
+    @Test
+    void standbyWithoutWorkIsNotAvailable() {
+        workKinds.put(A, WorkKind.PROGRAM);
+
+        var status = evaluate(term(A, 1), instance(A, 1), instance(B, 1));
+
+        assertThat(status.state()).isEqualTo(State.NO_STANDBY);
+        assertThat(status.reason()).endsWith("web-1 (no program or session socket).");
+    }
+
+    @Test
     void standbyWithStoreErrorIsNotAvailable() {
         storeErrors.put(B, new StoreError("postgres", "password-refused"));
 
@@ -484,6 +510,7 @@ class StatusEvaluatorTest {
                 true,
                 candidacy,
                 0,
+                workKinds.getOrDefault(id, WorkKind.NONE),
                 true,
                 inCooldown,
                 termExpiredAt,

@@ -54,8 +54,7 @@ class ProgramLifecycleTest {
     private static final ProgramPolicy EXIT_ON_FAILURE = policy(RestartMode.EXIT_ON_FAILURE);
 
     private static ProgramPolicy policy(RestartMode restart) {
-        return new ProgramPolicy(
-                restart, ExitZero.FAILURE, ofSeconds(10), ofSeconds(8), ofMillis(9_500), ofSeconds(5));
+        return new ProgramPolicy(restart, ExitZero.FAILURE, ofSeconds(10), ofSeconds(8), ofMillis(9_500), ofSeconds(5));
     }
 
     private static Observed leader(Term term, Duration remaining) {

@@ -45,7 +45,8 @@ class ProgramFileTest {
     }
 
     private String find(String content) throws IOException {
-        return ProgramFile.find(write("job", content), Optional.of(directory + ":/usr/bin:/bin"), ProgramDirectory.INHERITED);
+        return ProgramFile.find(
+                write("job", content), Optional.of(directory + ":/usr/bin:/bin"), ProgramDirectory.INHERITED);
     }
 
     private void assertRejected(String content, int exitCode, String message) {

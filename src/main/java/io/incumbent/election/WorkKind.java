@@ -1,0 +1,40 @@
+package io.incumbent.election;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/** What an instance is configured to run while it is the leader. */
+public enum WorkKind {
+    /** A long-running program of {@code incumbent run}. */
+    PROGRAM,
+
+    /** The sessions that attach to its socket. */
+    SESSION,
+
+    /** A job of {@code incumbent run --once}. */
+    JOB,
+
+    /** Neither a program nor sessions, although it may check the health of an application. */
+    NONE,
+
+    /** The instance runs a release that does not record the kind of its work. */
+    UNKNOWN;
+
+    /** Returns whether the group needs an instance of this kind as its leader at all times. */
+    public boolean isContinuous() {
+        return this == PROGRAM || this == SESSION;
+    }
+
+    /** Returns the value that is stored in PostgreSQL. */
+    public String key() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public static WorkKind ofKey(Optional<String> key) {
+        return Arrays.stream(values())
+                .filter(kind -> key.equals(Optional.of(kind.key())))
+                .findFirst()
+                .orElse(UNKNOWN);
+    }
+}
