@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class ProgramDeploymentTest {
 
+    private static final String ENTER_DIRECTORY = "cd \"$0\"; test -n \"$KEEP_PWD\" || unset PWD; exec \"$@\"";
     private static final String CANDIDACY = "SELECT candidacy FROM instances WHERE name = 'unit'";
 
     @TempDir
@@ -35,13 +36,13 @@ class ProgramDeploymentTest {
         var link = directory.resolve("current");
         deploy(link, "1");
         try (var redis = RedisServer.start();
-                var cluster = InstanceCluster.stable(redis, Map.of(), "env", "-C", link.toString())) {
+                var cluster = InstanceCluster.stable(redis, Map.of(), "sh", "-c", ENTER_DIRECTORY, link.toString())) {
             cluster.useProgram(InstanceCluster.PROGRAM.toAbsolutePath());
             var first = cluster.run(Map.of(), "run", "--", "./run");
             first.awaitLog("release 1 in");
             // A shell names the link in PWD. A process manager does not, but the program's path contains it.
             var fromShell = cluster.run(
-                    Map.of("PWD", link.toString(), "PATH", ".:/usr/bin:/bin", "INCUMBENT_INSTANCE_PRIORITY", "1"),
+                    Map.of("KEEP_PWD", "1", "PATH", ".:/usr/bin:/bin", "INCUMBENT_INSTANCE_PRIORITY", "1"),
                     "run",
                     "--health-cmd",
                     "touch checked",

@@ -116,7 +116,8 @@ public final class TestCoordinator implements AutoCloseable {
         redis = RedisClients.create(vertx, redisServer.url());
         connections = new ConnectionPool(trafficPool, poolConfig, meters);
 
-        var advertisement = beans.advertisement(instance, WorkKind.NONE, new AdvertisedAddress(Optional.empty()), ticker, inbox);
+        var advertisement =
+                beans.advertisement(instance, WorkKind.NONE, new AdvertisedAddress(Optional.empty()), ticker, inbox);
         var syncMeters = new SyncMeters(meters, ticker, config.leaseStore());
         var electionConnections = new ElectionConnections(
                 electionPool, readBackDataSource, new SearchPath(Optional.empty()), connections, timing, syncMeters);

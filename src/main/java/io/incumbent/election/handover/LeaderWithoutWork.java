@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Makes a leader that lacks work hand over to a standby with a program or a session socket. This also happens in
  * maintenance mode, because it interrupts no work and starts the work that has stopped.
  *
- * <p>Unlike a failback, this waits for no backoff, because failing work has to be retried somewhere. The successor gives
- * the term back only if it cannot keep it, as when its process exits, so no term ends that would otherwise continue.
+ * <p>Unlike a failback, this waits for no backoff, because failing work has to be retried somewhere. The successor
+ * gives the term back only if it cannot keep it, as when its process exits.
  */
 public final class LeaderWithoutWork implements PollListener {
 

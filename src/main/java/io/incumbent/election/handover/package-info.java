@@ -44,7 +44,7 @@
  *
  * <p>{@code GroupPoller} reads operator commands and the state of the other instances once per renew interval, with one
  * statement ({@code PollQuery}). It passes the result to {@code CommandHandler} and to each {@code PollListener}.
- * {@code CommandHandler}, {@code Failback}, {@code FailingLeader} and {@code LeaderWithoutWork} start the handovers that
- * the leader abandons if it finds no successor.
+ * {@code CommandHandler}, {@code Failback}, {@code FailingLeader} and {@code LeaderWithoutWork} start the handovers
+ * that the leader abandons if it finds no successor.
  */
 package io.incumbent.election.handover;

@@ -163,8 +163,8 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     }
 
     /**
-     * After its session has ended, an instance normally lets the standbys bid first. It must not do so for standbys that
-     * lack work, which would hand the term back after every failure.
+     * After its session has ended, an instance normally lets the standbys bid first. It must not do so for standbys
+     * that lack work, which would hand the term back after every failure.
      */
     private boolean isOwnSuccessor(Role.SteppingDown ended) {
         var peers = polled.peers();

@@ -27,9 +27,8 @@ record StandbyFindings(List<InstanceStatus> instances) {
 
     /** Reports a leader that has neither a program nor a session socket, although a live member has one. */
     Finding leaderWithoutWork(Leader leader) {
-        var reason =
-                "The work is not running, because %s has neither a program nor a session socket. It hands over as soon as an instance with one can take over."
-                        .formatted(leader.name());
+        var reason = "The work is not running, because " + leader.name() + " has neither a program nor a session"
+                + " socket. It hands over as soon as an instance with one can take over.";
         var action = NO_WORK_ACTION;
         if (!hasRole(Role.STANDBY)) {
             reason += " " + describeOtherInstances();

@@ -100,8 +100,8 @@ public final class Descriptors {
     }
 
     /**
-     * Returns the absolute path of a file without symbolic links, or empty if it cannot be resolved. Both paths hold raw
-     * bytes, one per character.
+     * Returns the absolute path of a file without symbolic links, or empty if it cannot be resolved. Both paths hold
+     * raw bytes, one per character.
      */
     public static Optional<String> realPath(String path) {
         try (var arena = Arena.ofConfined()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The directory in which the program starts: the one in which Incumbent was started, looked up by name at each start.
  * Inheriting it would keep a standby in an old release after a deployment has moved a symbolic link.
  *
- * @param path the absolute path as raw bytes (see {@link Launch}). It is empty if Incumbent cannot reach its own working
+ * @param path the absolute path as raw bytes (see {@link Launch}). It is empty if Incumbent cannot reach its working
  *     directory by name, as after {@code sudo -u} in a private directory. The program then inherits the directory.
  */
 public record ProgramDirectory(Optional<String> path) {
@@ -41,12 +41,12 @@ public record ProgramDirectory(Optional<String> path) {
     }
 
     /**
-     * Finds the name by which the user knows a directory, because the kernel remembers no symbolic links. A shell passes
-     * that name in {@code PWD}. systemd and container runtimes do not, but it is often part of the program's path.
+     * Finds the name by which the user knows a directory, because the kernel remembers no symbolic links. A shell
+     * passes that name in {@code PWD}. systemd and container runtimes do not, but the program's path often has it.
      *
      * @param physical the path of the directory without symbolic links
      */
-    static ProgramDirectory named(String physical, Optional<String> pwd, String program) {
+    private static ProgramDirectory named(String physical, Optional<String> pwd, String program) {
         var names = new ArrayList<String>();
         pwd.ifPresent(names::add);
         for (int end = program.lastIndexOf('/'); end > 0; end = program.lastIndexOf('/', end - 1)) {

@@ -189,7 +189,8 @@ class CoreMutantTest {
                     "is not elected after a failure",
                     "loop/BidPrecedence",
                     "return Deadline.isDue(earliestBid(now), now)",
-                    "return advertisement.eligibility().backoff().failures().count() == 0 && Deadline.isDue(earliestBid(now), now)",
+                    "return advertisement.eligibility().backoff().failures().count() == 0"
+                            + " && Deadline.isDue(earliestBid(now), now)",
                     Invariant.FAILURE_PREVENTS_NO_ELECTION),
             new CoreMutant(
                     "ranks last only during the backoff",

@@ -54,7 +54,11 @@ class ProgramLifecycleTest {
     private static final ProgramPolicy EXIT_ON_FAILURE = policy(RestartMode.EXIT_ON_FAILURE);
 
     private static ProgramPolicy policy(RestartMode restart) {
-        return new ProgramPolicy(restart, ExitZero.FAILURE, ofSeconds(10), ofSeconds(8), ofMillis(9_500), ofSeconds(5));
+        return policy(restart, ExitZero.FAILURE);
+    }
+
+    private static ProgramPolicy policy(RestartMode restart, ExitZero exitZero) {
+        return new ProgramPolicy(restart, exitZero, ofSeconds(10), ofSeconds(8), ofMillis(9_500), ofSeconds(5));
     }
 
     private static Observed leader(Term term, Duration remaining) {
@@ -147,8 +151,8 @@ class ProgramLifecycleTest {
     }
 
     @Test
-    void exitWithZeroRestartsInPlaceDespiteExitOnFailure() {
-        var instance = Instance.running(EXIT_ON_FAILURE);
+    void expectedExitRestartsInPlaceDespiteExitOnFailure() {
+        var instance = Instance.running(policy(RestartMode.EXIT_ON_FAILURE, ExitZero.EXPECTED));
         instance.on(new Exited(0, false));
 
         assertThat(instance.after(ofSeconds(1)).on(new NoSuccessor(true), LEADER, LEADER))

@@ -48,7 +48,7 @@ class ProgramOptionsTest {
 
     @Test
     void parsesCommandAfterOptions() {
-        assertThat(options("--restart --stop-timeout=1m --http -- sleep --http"))
+        assertThat(options("--restart --exit-zero=expected --stop-timeout=1m --http -- sleep --http"))
                 .isEqualTo(new ProgramOptions(
                         List.of("sleep", "--http"),
                         Optional.of(Duration.ofMinutes(1)),
