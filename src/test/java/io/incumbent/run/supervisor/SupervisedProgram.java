@@ -207,7 +207,7 @@ final class SupervisedProgram implements AutoCloseable {
                             Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), stdin, false));
             var killMode = System.getenv("MIXED") == null ? KillMode.CONTROL_GROUP : KillMode.MIXED;
             return new ProgramOptions(
-                    List.of(),
+                    List.of("true"),
                     Optional.of(stopTimeout),
                     killMode,
                     RestartMode.NEVER,
