@@ -34,6 +34,9 @@ record CommandTarget(Invocation invocation) {
             if (invocation.command().group != Command.Group.INSPECT) {
                 LocalInstance.requireNoIgnoredSelection();
             }
+            if (changesState() && LocalInstance.hasInstanceSettings()) {
+                requireGroupName();
+            }
             var listener = clients.getFirst().listener();
             if (listener instanceof Listener.Instance instance && !LocalInstance.hasSameDatabaseSettings(instance)) {
                 return new Action.VerifyInstance(reportingErrors(this::verifyAndRun));
@@ -76,14 +79,20 @@ record CommandTarget(Invocation invocation) {
         };
     }
 
-    /** A change never falls back to the only group in the database, which need not be the one that the user means. */
+    private boolean changesState() {
+        var command = invocation.command();
+        return command.group == Command.Group.MANAGE
+                || command == Command.RETRY
+                || (command == Command.QUEUE && invocation.argument().isPresent());
+    }
+
+    /** Several services can share their settings, so the local instance need not be the one that the user means. */
     private static void requireGroupName() {
         if (LocalInstance.group().isEmpty()) {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
-                    "no local instance with these database settings responded over HTTP. To make this change through"
-                            + " PostgreSQL, specify the group with --group. Otherwise, specify an instance with"
-                            + " --url.");
+                    "the settings name no group. To make this change, specify the group with --group, or an"
+                            + " instance with --url.");
         }
     }
 
@@ -121,7 +130,6 @@ record CommandTarget(Invocation invocation) {
         if (invocation.command().group == Command.Group.INSPECT) {
             return new InspectCommands(invocation).run(database);
         }
-        requireGroupName();
         var _ = database.status(); // Fails if the group does not exist.
         return new OperatorCommands(invocation, database).run();
     }

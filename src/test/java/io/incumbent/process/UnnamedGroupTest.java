@@ -26,7 +26,7 @@ class UnnamedGroupTest {
     private static final Map<String, String> NONE = Map.of();
 
     @Test
-    void onlyInstancesAndChangesThroughPostgresNeedName(@TempDir Path directory) throws Exception {
+    void onlyInstancesAndChangesNeedName(@TempDir Path directory) throws Exception {
         var postgres = PostgresServer.shared();
         try (var redis = RedisServer.start();
                 var cluster = InstanceCluster.withoutGroup(
@@ -55,12 +55,13 @@ class UnnamedGroupTest {
             assertThat(cluster.execute(NONE, 0, "groups")).contains("bot", "shop");
             cluster.execute(Map.of(NAME, "first"), 0, "status", "--quiet");
 
-            // The schema name differs from the instance's settings, so the command looks the instance up first.
+            // The settings do not say whether the local instance is the one that the user means.
             var nextToShop = Map.of(
                     "QUARKUS_HTTP_PORT", Integer.toString(shop.httpPort()),
                     "INCUMBENT_SCHEMA_NAME", "public",
                     "INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString());
-            cluster.execute(nextToShop, 0, "pause");
+            assertThat(cluster.execute(nextToShop, 3, "pause")).contains("--group");
+            cluster.execute(nextToShop, 0, "pause", "--group=shop");
             assertThat(cluster.rows("SELECT group_name, action FROM leadership_orders"))
                     .containsExactly("shop pause");
 
