@@ -70,7 +70,7 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
         boolean failedInSearch =
                 failures.stream().anyMatch(failure -> failure.instance().equals(instance));
         // A standby that lacks work would only hand the term back, so it is chosen only if this term ends anyway.
-        boolean stopsWork = !request.forced() && standbys.work().wouldStopWork(instance);
+        boolean stopsWork = !request.mandatory() && standbys.work().wouldStopWork(instance);
         return request.allowsSuccessor(instance) && !backingOff && !failedInSearch && !stopsWork;
     }
 

@@ -64,7 +64,7 @@ record StepDownRequest(
 
     /** Returns the request for a leader that has neither a program nor a session socket, unlike the successor. */
     static StepDownRequest withoutWork(Term term, String successor) {
-        return voluntary(EndReason.NO_WORK, term, Optional.of(successor));
+        return voluntary(EndReason.NO_WORK, term, Optional.of(successor), StopLimit.WAIT);
     }
 
     /** Returns the request to hand over to an instance of higher priority. */

@@ -23,7 +23,7 @@ import org.flywaydb.core.api.MigrationVersion;
 public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
 
     /** The version of the latest migration in this release. */
-    public static final int REQUIRED_VERSION = 27;
+    public static final int REQUIRED_VERSION = 30;
 
     /** Differs from Flyway's default table name, so that an application in the same schema can use Flyway too. */
     static final String HISTORY_TABLE = "incumbent_schema_history";
