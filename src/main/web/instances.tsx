@@ -2,7 +2,13 @@ import {type Instance, UNAVAILABLE} from "./api";
 import {ActionButton, handoverCommand, operatorCommand} from "./controls";
 import {displayName, formatSeconds, pluralize} from "./text";
 
-const ROLE_TONES: Record<string, string> = {leader: "good", standby: "", store_error: "bad", program_missing: "bad", no_heartbeat: "bad"};
+const ROLE_TONES: Record<string, string> = {
+  leader: "good",
+  standby: "",
+  store_error: "bad",
+  program_missing: "bad",
+  no_heartbeat: "bad",
+};
 const COLLAPSE_AFTER_SECONDS = 600;
 
 function InstanceActions({member}: {member: Instance}) {

@@ -3,6 +3,7 @@ package io.incumbent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.cli.syntax.CommandTree;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.options.JobOptions;
 import io.incumbent.run.options.ProgramOptions;
@@ -10,6 +11,7 @@ import io.incumbent.run.options.ProgramOptions.DaemonOptions;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +56,10 @@ class ReleasedCommandLinesTest {
                         flags.contains("http"),
                         flags.contains("once") ? Optional.of(defaultJob) : Optional.empty(),
                         flags.contains("pass"),
-                        DaemonOptions.DEFAULT));
+                        new DaemonOptions(
+                                flags.contains("restart") ? ExitZero.FAILURE : ExitZero.EXPECTED,
+                                Optional.empty(),
+                                Map.of())));
     }
 
     @ParameterizedTest

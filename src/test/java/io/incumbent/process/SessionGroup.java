@@ -38,7 +38,7 @@ final class SessionGroup implements AutoCloseable {
                 InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, timing), settings));
     }
 
-    /** Waits until the term has been renewed a whole TTL after its work became overdue, which no enforced limit allows. */
+    /** Waits for a renewal a whole TTL after the work became overdue, which no enforced limit allows. */
     void awaitOverdueForOneTtl(long term) {
         cluster.awaitRows("SELECT work FROM instance_metadata JOIN leadership USING (instance)", "overdue");
         var oneTtlLater =

@@ -47,7 +47,8 @@ public interface ApplicationConfig {
 
     /**
      * How long an attached application may take to stop its work before the group is degraded. A handover keeps waiting
-     * unless it is forced. With the proxy, requests in progress first get the same time to finish. {@code incumbent run} uses {@code --stop-timeout} instead.
+     * unless it is forced. With the proxy, requests in progress first get the same time to finish.
+     * {@code incumbent run} uses {@code --stop-timeout} instead.
      */
     @WithDefault("10s")
     Duration stopTimeout();

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The complete state of the {@link HandoverMachine}.
  *
- * @param requests the step-down requests that have no reply yet, in the order of their turns. The phase belongs to the first one.
+ * @param requests the step-down requests that have no reply yet. The phase belongs to the first one.
  * @param messageNumber the sequence number of the latest {@link HandoverMessage} request to a successor
  * @param role the latest known role of this instance in the election
  * @param nominee this instance's state as the successor of another leader

@@ -189,7 +189,8 @@ public final class WorkHealth {
                 .formatted(leader.name(), leader.term());
         return Finding.degraded(Problem.DEGRADED, "work slow to stop", reason)
                 .withAction(("Wait for the work to stop. If it is stuck, kill the application on host %s, or run"
-                                + " 'incumbent step-down --force --term %d', which lets the next leader start while it still runs.")
+                                + " 'incumbent step-down --force --term %d', which lets the next leader start"
+                                + " while it still runs.")
                         .formatted(leader.hostname(), leader.term()));
     }
 

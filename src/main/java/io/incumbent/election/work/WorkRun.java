@@ -34,7 +34,7 @@ public record WorkRun(
          * so that a restart does not reset the start timeout.
          */
         RECYCLED_WHILE_STARTING,
-        /** The application is shutting down, so it is expected to fail its health checks before the work has stopped. */
+        /** The application is shutting down, so it may fail its health checks before the work has stopped. */
         CLOSING,
         /** The work has failed, and is ending on its own. */
         ENDING,

@@ -159,7 +159,8 @@ class CoreMutantTest {
                     "releases at the stop timeout",
                     "session/SessionTransition",
                     "when active.deadline().hasPassed(now)",
-                    "when active.stop().map(Stop::timeoutAt).orElse(active.deadline()).earlier(active.deadline()).hasPassed(now)",
+                    "when active.stop().map(Stop::timeoutAt).orElse(active.deadline())"
+                            + ".earlier(active.deadline()).hasPassed(now)",
                     Invariant.P9_ONE_ACTIVE_SESSION),
             new CoreMutant(
                     "takes its own close as the end of the work",

@@ -10,8 +10,8 @@ final class SlowStopMutants {
             new CoreMutant(
                     "enforces the stop timeout in a failback",
                     "handover/StepDownRequest",
-                    "StopLimit.WAIT",
-                    "StopLimit.ENFORCE",
+                    "FAILBACK, term, Optional.of(successor), StopLimit.WAIT",
+                    "FAILBACK, term, Optional.of(successor), StopLimit.ENFORCE",
                     Invariant.PLANNED_CHANGE_CAUSES_NO_OVERLAP),
             new CoreMutant(
                     "enforces the stop timeout in a switchover",
@@ -35,7 +35,8 @@ final class SlowStopMutants {
                     "suspends the health checks for any stop",
                     "session/SessionTransition",
                     "if (stopping && isRunning() &&",
-                    "if (stopping) { commands.add(new SessionCommand.ReportClosing()); } if (stopping && isRunning() &&",
+                    "if (stopping) { commands.add(new SessionCommand.ReportClosing()); }"
+                            + " if (stopping && isRunning() &&",
                     Invariant.STUCK_WORK_IS_REPLACED),
             new CoreMutant(
                     "suspends the health checks while the instance shuts down",

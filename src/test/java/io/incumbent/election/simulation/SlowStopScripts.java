@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The scripts in which a session responds, but is slow to stop. {@link WorkChecker} reports any overlap, unless a script
- * has allowed it. There are two hosts, of which the first is the initial leader.
+ * The scripts in which a session responds, but is slow to stop. {@link WorkChecker} reports any overlap, unless a
+ * script has allowed it. There are two hosts, of which the first is the initial leader.
  */
 final class SlowStopScripts {
 

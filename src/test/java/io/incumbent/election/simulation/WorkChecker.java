@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Checks that failing work fails over (P10), and that a planned change causes no overlap. It looks only at where the work
- * really ran, and shares neither code nor constants with the ranking that it checks.
+ * Checks that failing work fails over (P10), and that a planned change causes no overlap. It looks only at where the
+ * work really ran, and shares neither code nor constants with the ranking that it checks.
  */
 final class WorkChecker {
 

@@ -262,8 +262,8 @@ class WorkHealthTest {
         var finding = health(workIs("overdue"), List.of()).findings(LEADER).getFirst();
 
         assertThat(finding.state()).contains(State.DEGRADED);
-        assertThat(finding.reason()).contains("failback");
-        assertThat(finding.action().orElseThrow()).contains("incumbent step-down");
+        assertThat(finding.reason()).contains("still working after the stop timeout");
+        assertThat(finding.action().orElseThrow()).contains("incumbent step-down --force --term 7");
     }
 
     @Test
