@@ -28,6 +28,7 @@ class Attachment:
         self.wakeup = Wakeup()
         self.term: Term | None = None
         self.closing = False
+        self.terminating = False  # Whether the process has received SIGTERM, which does not stop the work by itself.
         self.released = False
         self._abandoned = False  # Whether the application left the loop while its term was active.
         self._graceful: bool | None = None  # Whether it left without an error, once that is known.
@@ -81,6 +82,9 @@ class Attachment:
     def confirm(self, term: Term) -> None:
         term._confirm()
         self.wakeup.notify()
+
+    def note_sigterm(self) -> None:
+        self.terminating = True
 
     def close(self) -> None:
         self.closing = True

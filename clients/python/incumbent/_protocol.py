@@ -130,12 +130,14 @@ class ProtocolClient:
     def _renew(self, connection: Connection, term: Term, active: bool, sent_at: float, period: float) -> None:
         if not active:
             connection.running_term = None
+        closing = connection.accepts_closing and (self._attachment.closing or self._attachment.terminating)
         request = "WORKING" if active else "STOPPING"
         if not active and term._failed and connection.accepts_failures:
             request = "FAILING"
-        elif not active and self._attachment.closing and connection.accepts_closing:
+        elif not active and closing:
             request = "CLOSING"
-        response = self._exchange(connection, f"{request} {term.number}", period)
+        suffix = " closing" if active and closing else ""
+        response = self._exchange(connection, f"{request} {term.number}{suffix}", period)
         grant = _GRANT.fullmatch(response)
         if grant is None or int(grant[2]) != term.number:
             raise _unexpected(response)

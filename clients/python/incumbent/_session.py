@@ -12,7 +12,7 @@ from ._failures import report_exception
 from ._local import stay_active
 from ._protocol import ProtocolClient
 from ._settings import resolve_socket
-from ._sigterm import CloseHandler
+from ._sigterm import CloseHandler, observe_sigterm
 from ._supervisor import Supervisor
 from ._term import Term
 
@@ -69,7 +69,8 @@ class Session:
         supervisor = Supervisor(attachment, work)
         try:
             self._open(attachment)
-            yield
+            with observe_sigterm(attachment.note_sigterm):
+                yield
         finally:
             await supervisor.stop()
 

@@ -9,7 +9,8 @@ import contextlib
 import os
 import signal
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from types import FrameType
 
 
 class CloseHandler:
@@ -25,6 +26,31 @@ class CloseHandler:
         if self.removed_by_fork and signal.getsignal(signal.SIGTERM) == signal.SIG_DFL:
             with contextlib.suppress(ValueError):  # Only the main thread can install a handler.
                 signal.signal(signal.SIGTERM, self)
+
+
+@contextlib.contextmanager
+def observe_sigterm(on_signal: Callable[[], None]) -> Iterator[None]:
+    """Calls the function before the application's own handler, if it has one.
+
+    A server such as uvicorn closes its port and drains its requests before it ends the lifespan. Unless the instance
+    knows that this is a shutdown, the failing health checks make it give up on the work.
+    """
+    previous = signal.getsignal(signal.SIGTERM)
+    is_main_thread = threading.current_thread() is threading.main_thread()
+    if not callable(previous) or isinstance(previous, CloseHandler) or not is_main_thread:
+        yield
+        return
+
+    def handler(number: int, frame: FrameType | None) -> None:
+        on_signal()
+        previous(number, frame)
+
+    signal.signal(signal.SIGTERM, handler)
+    try:
+        yield
+    finally:
+        if signal.getsignal(signal.SIGTERM) is handler:
+            signal.signal(signal.SIGTERM, previous)
 
 
 class _Fork(threading.local):

@@ -74,9 +74,9 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(peer.read(), "ATTACH 1")
         return peer
 
-    def attach(self):
+    def attach(self, features="failures key=value"):
         peer = self.accept()
-        peer.send("ATTACHED 1 600000 orders failures key=value")
+        peer.send(f"ATTACHED 1 600000 orders {features}")
         self.assertEqual(peer.read(), "IDLE")
         return peer
 

@@ -145,6 +145,21 @@ class AsyncioTest(ClientTest):
         peer = self.start_work("asyncio.run(serve(work))")
         self.assertEqual(peer.reply_until_ended("STOP 7 600000 interrupt"), "IDLE")
 
+    def test_announces_a_shutdown_before_the_server_leaves_the_block(self):
+        self.launch(
+            PRELUDE,
+            """
+            signal.signal(signal.SIGTERM, lambda *_: print("draining"))
+            asyncio.run(serve(work))
+            """,
+        )
+        peer = self.attach("closing")
+        self.assertEqual(peer.reply("RUN 7 600000"), "WORKING 7")
+        self.assert_prints("working")
+        self.process.terminate()
+        self.assert_prints("draining")
+        self.assertEqual(peer.reply("RUN 7 600000"), "WORKING 7 closing")
+
     def test_coroutine_that_run_cannot_await_is_a_failure(self):
         self.launch(PRELUDE, "session.run(lambda term: work(term))")
         self.assertEqual(self.attach().reply_until_ended("RUN 7 600000"), "FAILED 7")

@@ -109,9 +109,10 @@ class ClientProtocolTest {
 
             int announcements = 0;
             for (var request = "WORKING 7"; announcements < 3; request = connection.read()) {
-                assertThat(request).matches(announcements == 0 ? "(WORKING|STOPPING|CLOSING) 7" : "CLOSING 7");
+                assertThat(request)
+                        .matches(announcements == 0 ? "(WORKING|STOPPING|CLOSING) 7( closing)?" : "CLOSING 7");
                 announcements += request.equals("CLOSING 7") ? 1 : 0;
-                connection.send((request.equals("WORKING 7") ? "RUN" : "STOP") + " 7 600000\nWAKE");
+                connection.send((request.startsWith("WORKING") ? "RUN" : "STOP") + " 7 600000\nWAKE");
             }
         }
     }

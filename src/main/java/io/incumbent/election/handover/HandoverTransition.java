@@ -59,7 +59,12 @@ final class HandoverTransition {
             }
             case HandoverEvent.OverdueWorkStopped _ -> {
                 if (draft.phase instanceof Phase.AwaitingStop(var search, var successor)) {
-                    draft.drain(search, successor); // Deliveries have resumed in the meantime.
+                    // Deliveries have resumed in the meantime, and the successor may have been replaced.
+                    draft.drain(
+                            draft.request().mandatory()
+                                    ? search
+                                    : successors.newSearch().holdingWork(),
+                            successor);
                 }
             }
             case HandoverEvent.ClaimPrepared(var request, var canTakeOver) ->
@@ -240,11 +245,7 @@ final class HandoverTransition {
         } else if (draft.leadership().isEmpty()) {
             onTermEnded();
         } else if (draining.successor().isPresent()) {
-            successors.send(
-                    draining.search(),
-                    Kind.NOMINATED,
-                    draining.successor().get(),
-                    draft.after(machine.acceptanceTimeout()));
+            successors.nominate(draining.search(), draining.successor().get());
         } else {
             draft.stepDown(draft.leadership().get().term(), Optional.empty());
         }

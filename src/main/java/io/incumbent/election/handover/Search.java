@@ -18,8 +18,11 @@ import java.util.stream.Stream;
  * @param preferenceUntil how long to wait for a standby with a better rank than those that have confirmed
  * @param backoff the delay before the next query
  * @param failures the standbys that have declined or have not replied, in order
+ * @param holdsWork whether the work stays drained until the search ends. Work that was overdue is not restarted for
+ *     the search, because the handover would then have to wait for another long step.
  */
-record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, List<Failure> failures) {
+record Search(
+        Deadline deadline, Deadline preferenceUntil, Duration backoff, List<Failure> failures, boolean holdsWork) {
 
     /** Exceeds the minimum interval between two bids, so that the standby can bid again right after the release. */
     private static final Duration INITIAL_BACKOFF = Duration.ofMillis(75);
@@ -41,7 +44,7 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     record Choice(Optional<Successor> successor, boolean conclusive) {}
 
     Search(Deadline deadline, Deadline preferenceUntil) {
-        this(deadline, preferenceUntil, INITIAL_BACKOFF, List.of());
+        this(deadline, preferenceUntil, INITIAL_BACKOFF, List.of(), /* holdsWork= */ false);
     }
 
     /**
@@ -79,17 +82,21 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     }
 
     Search withLongerBackoff() {
-        return new Search(deadline, preferenceUntil, Backoff.doubled(backoff, 1, MAX_BACKOFF), failures);
+        return new Search(deadline, preferenceUntil, Backoff.doubled(backoff, 1, MAX_BACKOFF), failures, holdsWork);
     }
 
     Search withFailure(Failure failure) {
         var all = Stream.concat(failures.stream(), Stream.of(failure)).toList();
-        return new Search(deadline, preferenceUntil, INITIAL_BACKOFF, all);
+        return new Search(deadline, preferenceUntil, INITIAL_BACKOFF, all, holdsWork);
     }
 
     /** Gives another chance to the standbys whose failure did not interrupt the work. */
     Search withoutHarmlessFailures() {
         var interruptions = failures.stream().filter(Failure::drained).toList();
-        return new Search(deadline, preferenceUntil, backoff, interruptions);
+        return new Search(deadline, preferenceUntil, backoff, interruptions, holdsWork);
+    }
+
+    Search holdingWork() {
+        return new Search(deadline, preferenceUntil, backoff, failures, /* holdsWork= */ true);
     }
 }

@@ -90,14 +90,33 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
             var giveUpAt = draft.after(machine.preparationTimeout());
             send(search, Kind.PREPARE, successor.get(), mandatory ? giveUpAt.earlier(search.deadline()) : giveUpAt);
         } else if (draft.request().isShutdown() || canStepDown) {
-            draft.drain(search, successor);
+            drainOrNominate(search, successor);
         } else if (queryFailed) {
-            draft.finish("PostgreSQL did not respond to the query for standbys");
+            reject(search, "PostgreSQL did not respond to the query for standbys");
         } else if (search.failures().isEmpty()) {
-            draft.finish(draft.request().noStandbyReason());
+            reject(search, draft.request().noStandbyReason());
         } else {
-            draft.finish(search.failures().getLast().reason());
+            reject(search, search.failures().getLast().reason());
         }
+    }
+
+    private void drainOrNominate(Search search, Optional<Successor> successor) {
+        if (search.holdsWork()) {
+            nominate(search, successor.orElseThrow());
+        } else {
+            draft.drain(search, successor);
+        }
+    }
+
+    private void reject(Search search, String reason) {
+        if (search.holdsWork()) {
+            draft.emit(new HandoverCommand.ResumeWork());
+        }
+        draft.finish(reason);
+    }
+
+    void nominate(Search search, Successor successor) {
+        send(search, Kind.NOMINATED, successor, draft.after(machine.acceptanceTimeout()));
     }
 
     /** Returns whether the request is mandatory and must now proceed, with or without a successor. */
@@ -106,7 +125,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
                 && (draft.skipsWaits() || search.deadline().hasPassed(now));
     }
 
-    void send(Search search, Kind kind, Successor successor, Deadline giveUpAt) {
+    private void send(Search search, Kind kind, Successor successor, Deadline giveUpAt) {
         // A successor that cannot prepare runs an earlier version, whose messages are not numbered.
         long number = successor.supportsPreparation() ? ++draft.messageNumber : 0;
         var message = new HandoverMessage(
@@ -119,7 +138,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
     void onReply(Phase.AwaitingReply awaiting, HandoverMessage reply) {
         switch (reply.kind()) {
             case PREPARED ->
-                draft.drain(
+                drainOrNominate(
                         awaiting.search(),
                         Optional.of(new Successor(reply.successor(), /* supportsPreparation= */ true)));
             case ACCEPTED -> {
@@ -158,7 +177,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
             draft.stepDown(awaiting.request().term(), Optional.empty());
             return;
         }
-        if (awaiting.isNomination()) {
+        if (awaiting.isNomination() && !search.holdsWork()) {
             draft.emit(new HandoverCommand.ResumeWork());
         }
         if (canQuery() && !isOutOfTime(search)) {

@@ -9,7 +9,7 @@ sealed interface Request {
     int VERSION = 1;
 
     /** A name and an optional number, as in {@code WORKING 7}. */
-    Pattern FORMAT = Pattern.compile("(?<name>[A-Z]+)(?: (?<number>[0-9]{1,18}))?\r?");
+    Pattern FORMAT = Pattern.compile("(?<name>[A-Z]+)(?: (?<number>[0-9]{1,18})(?<closing> closing)?)?\r?");
 
     /** Opens the session. */
     record Attach(long version) implements Request {}
@@ -28,8 +28,8 @@ sealed interface Request {
      */
     record Working(Term term, boolean stopping) implements Request {}
 
-    /** The application is shutting down, and its work has been told to stop but has not ended yet. */
-    record Closing(Term term) implements Request {}
+    /** Like {@link Working}, while the application is shutting down. */
+    record Closing(Term term, boolean stopping) implements Request {}
 
     /** The work has failed, but has not ended yet. It may never end, so the failure counts immediately. */
     record Failing(Term term) implements Request {}
@@ -51,11 +51,16 @@ sealed interface Request {
             return fields.group("name").equals("IDLE") ? new Idle(/* strict= */ false) : new Invalid();
         }
         long number = Long.parseLong(fields.group("number"));
+        if (fields.group("closing") != null) {
+            return fields.group("name").equals("WORKING")
+                    ? new Closing(new Term(number), /* stopping= */ false)
+                    : new Invalid();
+        }
         return switch (fields.group("name")) {
             case "ATTACH" -> new Attach(number);
             case "WORKING" -> new Working(new Term(number), /* stopping= */ false);
             case "STOPPING" -> new Working(new Term(number), /* stopping= */ true);
-            case "CLOSING" -> new Closing(new Term(number));
+            case "CLOSING" -> new Closing(new Term(number), /* stopping= */ true);
             case "FAILING" -> new Failing(new Term(number));
             case "FAILED" -> new Failed(new Term(number));
             default -> new Invalid();

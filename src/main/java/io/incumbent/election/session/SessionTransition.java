@@ -98,7 +98,7 @@ final class SessionTransition {
                 respond(id, new Response.Attached(machine.period(), machine.group(), machine.stopTimeout()));
             case Request.Idle(boolean strict) when attached -> onIdle(id, strict);
             case Request.Working(var term, boolean stopping) when attached -> onWorking(id, term, stopping);
-            case Request.Closing(var term) when attached -> onClosing(id, term);
+            case Request.Closing(var term, boolean stopping) when attached -> onClosing(id, term, stopping);
             case Request.Failing(var term) when attached -> onFailing(id, term);
             case Request.Failed(var term) when attached -> onFailed(id, term);
             case Request.Attach _,
@@ -163,12 +163,14 @@ final class SessionTransition {
                 && active.term().equals(term);
     }
 
-    private void onClosing(long id, Term term) {
+    private void onClosing(long id, Term term, boolean stopping) {
         if (isGranted(id, term)) {
             commands.add(new SessionCommand.ReportClosing());
-            stop(StopLimit.INTERRUPT); // This overrides a failback, which would not interrupt the work.
+            if (stopping) {
+                stop(StopLimit.INTERRUPT); // This overrides a failback, which would not interrupt the work.
+            }
         }
-        onWorking(id, term, /* stopping= */ true);
+        onWorking(id, term, stopping);
     }
 
     private void onFailing(long id, Term term) {

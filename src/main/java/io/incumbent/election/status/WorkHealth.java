@@ -188,9 +188,9 @@ public final class WorkHealth {
                         + " timeout. It keeps term %d so that two replicas do not work at the same time.")
                 .formatted(leader.name(), leader.term());
         return Finding.degraded(Problem.DEGRADED, "work slow to stop", reason)
-                .withAction(("Wait for the work to stop. If it is stuck, kill the application on host %s, or run"
-                                + " 'incumbent step-down --force --term %d', which lets the next leader start"
-                                + " while it still runs.")
+                .withAction(("Wait for the work to stop. If it is stuck, kill the application on host %s. If a"
+                                + " standby is available, 'incumbent step-down --force --term %d' lets it start"
+                                + " while that work still runs.")
                         .formatted(leader.hostname(), leader.term()));
     }
 

@@ -135,7 +135,9 @@ public record WorkMachine(
      * stopping. If the work is a program with a health check, they also wait until it accepts traffic.
      */
     public boolean acceptsDeliveries() {
-        return checksProgram() ? run.acceptsTraffic() : run.state() != WorkState.STOPPING;
+        // An application that is shutting down may have closed its port, so attempts would only delay the signals.
+        boolean closing = run.state() == WorkState.OVERDUE && run.verdict() == WorkRun.Verdict.CLOSING;
+        return checksProgram() ? run.acceptsTraffic() : run.state() != WorkState.STOPPING && !closing;
     }
 
     /**

@@ -235,6 +235,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             slowStop("planned-long-step", 12, PAIR, it -> it.waitForLongStep(it.drawChange())),
             slowStop("planned-swarm", 20, PAIR, SlowStopScripts::combineChanges),
             slowStop("planned-abandoned", 6, PAIR, it -> it.loseSuccessor(Change.SWITCHOVER)),
+            slowStop("planned-new-standby", 4, PAIR, SlowStopScripts::replaceSuccessor),
             slowStop("planned-paused", 12, PAIR, it -> it.pause(it.drawChange())),
             slowStop("planned-interrupt", 12, PAIR, it -> it.waitForInterrupt(it.drawChange())),
             slowStop("planned-unhealthy", 16, PAIR, it -> it.failHealthCheck(it.drawChange())),

@@ -33,6 +33,7 @@ final class SimulatedApplication {
     private boolean frozen;
     private boolean hung;
     private boolean interruptible;
+    private boolean terminating;
     private boolean closing;
     private boolean failing;
     private String idleRequest = IDLE;
@@ -79,6 +80,12 @@ final class SimulatedApplication {
     void awaitInterrupt() {
         hung = true;
         interruptible = true;
+    }
+
+    /** Begins to drain requests, which a server does before it stops the work. */
+    void announceShutdown() {
+        terminating = true;
+        sendNext();
     }
 
     /** Begins a graceful shutdown. The process exits when its work has stopped. */
@@ -200,7 +207,7 @@ final class SimulatedApplication {
                 && simulation.parameters().bug() == PlantedBug.CLOSING_CLIENT_STOPS_RENEWING;
         if (!awaitingResponse && !failed && !silent) {
             stopIfDue();
-            send(work == null ? idleRequest : describe(work) + " " + work.term);
+            send(work == null ? idleRequest : describe(work));
             idleRequest = IDLE;
         }
     }
@@ -208,12 +215,12 @@ final class SimulatedApplication {
     private String describe(Work current) {
         current.announcedClosing = closing;
         if (failing) {
-            return "FAILING";
+            return "FAILING " + current.term;
         }
-        if (closing) {
-            return "CLOSING";
+        if (closing || (terminating && current.stopping)) {
+            return "CLOSING " + current.term;
         }
-        return current.stopping ? "STOPPING" : "WORKING";
+        return (current.stopping ? "STOPPING " : "WORKING ") + current.term + (terminating ? " closing" : "");
     }
 
     void onLine(SimulatedSocket from, String line) {

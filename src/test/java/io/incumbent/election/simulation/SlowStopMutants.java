@@ -87,6 +87,12 @@ final class SlowStopMutants {
                     "Phase.AwaitingStop",
                     Invariant.WAIT_ENDS_ONLY_AS_SPECIFIED),
             new CoreMutant(
+                    "restarts overdue work to look for another standby",
+                    "handover/HandoverTransition",
+                    ".holdingWork()",
+                    "",
+                    Invariant.WAIT_ENDS_ONLY_AS_SPECIFIED),
+            new CoreMutant(
                     "lets a pending failback delay other changes",
                     "handover/HandoverTransition",
                     "draft.requests.size() > 1",

@@ -89,6 +89,18 @@ final class SlowStopScripts {
         requireResumed();
     }
 
+    /** The new standby takes over without a restart of the work, which could begin another long step. */
+    void replaceSuccessor() {
+        beginAndExceedTimeout(Change.SWITCHOVER);
+        simulation.restartOnHost(standby);
+        simulation.runFor(Setup.TIMING.ttl().multipliedBy(2));
+        application.finishStep();
+        requireTakeover(Setup.TIMING.ttl(), Invariant.WAIT_ENDS_ONLY_AS_SPECIFIED);
+        if (simulation.hosts().executions().stream().anyMatch(it -> it != work && it.term() == work.term())) {
+            throw new InvariantViolation(Invariant.WAIT_ENDS_ONLY_AS_SPECIFIED, work + " was restarted");
+        }
+    }
+
     void pause(Change change) {
         beginAndExceedTimeout(change);
         simulation.operators().setPaused(true);
@@ -127,6 +139,11 @@ final class SlowStopScripts {
     void failHealthCheck(Change change) {
         if (change == Change.APPLICATION_SHUTDOWN) {
             leader.setApplicationHealthy(false);
+            if (simulation.random().nextBoolean()) {
+                application.hang();
+                application.announceShutdown();
+                simulation.runFor(LONG_STEP);
+            }
             waitForLongStep(change);
             return;
         }

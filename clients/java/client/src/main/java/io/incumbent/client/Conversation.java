@@ -125,7 +125,9 @@ final class Conversation {
             if (acceptsFailures && hasUnreportedFailure()) {
                 return Request.FAILING;
             }
-            return acceptsClosing && owner.isClosing() ? Request.CLOSING : Request.STOPPING;
+            return acceptsClosing && (owner.isClosing() || JvmShutdown.isInProgress())
+                    ? Request.CLOSING
+                    : Request.STOPPING;
         }
         return hasUnreportedFailure() ? Request.FAILED : Request.IDLE;
     }
@@ -167,7 +169,12 @@ final class Conversation {
                 switch (request) {
                     case ATTACH -> "ATTACH " + VERSION;
                     case IDLE -> acceptsStrict ? "IDLE strict" : "IDLE";
-                    case WORKING, STOPPING, CLOSING, FAILING, FAILED ->
+                    // A framework can close its health port and drain its requests before it closes the session.
+                    case WORKING ->
+                        "WORKING "
+                                .concat(Long.toString(latestTerm))
+                                .concat(acceptsClosing && JvmShutdown.isInProgress() ? " closing" : "");
+                    case STOPPING, CLOSING, FAILING, FAILED ->
                         String.join(" ", request.name(), Long.toString(latestTerm));
                 });
     }
