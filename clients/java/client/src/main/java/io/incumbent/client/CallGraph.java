@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class CallGraph {
 
     /** A call whose receiver is {@code this}. See {@link Invocation} for the flags. */
-    record Call(Executable target, boolean virtual, boolean deferred) {}
+    record Call(Executable target, boolean virtual, boolean deferred, boolean certain) {}
 
     private record Key(ClassDesc owner, String signature) {}
 
@@ -138,7 +138,7 @@ final class CallGraph {
         }
         if (invocation.onThis()) {
             calls.computeIfAbsent(caller, _ -> new ArrayList<>())
-                    .add(new Call(target, invocation.virtual(), invocation.deferred()));
+                    .add(new Call(target, invocation.virtual(), invocation.deferred(), invocation.certain()));
         }
     }
 

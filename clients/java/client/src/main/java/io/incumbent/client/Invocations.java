@@ -31,6 +31,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
 
 /**
  * Lists the calls in a method's bytecode, and follows the operand stack to find those whose receiver is {@code this}.
@@ -42,8 +44,14 @@ final class Invocations {
      * @param signature the name and the descriptor
      * @param virtual false for a call of a constructor or through {@code super}
      * @param deferred whether this is a lambda or a method reference, which runs later
+     * @param certain false for a deferred call that may only be stored, so that its real caller is unknown
      */
-    record Invocation(ClassDesc owner, String signature, boolean onThis, boolean virtual, boolean deferred) {}
+    record Invocation(
+            ClassDesc owner, String signature, boolean onThis, boolean virtual, boolean deferred, boolean certain) {}
+
+    /** The methods that are known to run a function that is passed to them. */
+    private static final Pattern RUNS_ITS_ARGUMENT = Pattern.compile(
+            "forEach.*|ifPresent.*|map|execute.*|submit|schedule.*|(run|supply)Async|run|call|start(VirtualThread)?");
 
     private final boolean hasThis;
     private final List<Invocation> found = new ArrayList<>();
@@ -51,6 +59,9 @@ final class Invocations {
 
     /** Whether each slot holds {@code this}. The slots below the known ones do not. */
     private final List<Boolean> stack = new ArrayList<>();
+
+    /** The index of the function that the previous instructions have created, until the next call or store. */
+    private OptionalInt pendingFunction = OptionalInt.empty();
 
     private Invocations(boolean hasThis) {
         this.hasThis = hasThis;
@@ -70,6 +81,9 @@ final class Invocations {
     }
 
     private void execute(Instruction instruction) {
+        if (pendingFunction.isPresent()) {
+            traceFunction(pendingFunction.getAsInt(), instruction);
+        }
         switch (instruction) {
             case LoadInstruction load when hasThis && load.slot() == 0 -> stack.add(true);
             case LoadInstruction load -> replace(0, load.typeKind().slotSize());
@@ -94,6 +108,21 @@ final class Invocations {
         }
     }
 
+    private void traceFunction(int index, Instruction next) {
+        if (next instanceof InvokeInstruction call
+                && RUNS_ITS_ARGUMENT.matcher(call.name().stringValue()).matches()) {
+            var it = found.get(index);
+            found.set(
+                    index, new Invocation(it.owner(), it.signature(), it.onThis(), it.virtual(), it.deferred(), true));
+        }
+        if (!(next instanceof LoadInstruction
+                || next instanceof ConstantInstruction
+                || next.opcode() == Opcode.GETSTATIC
+                || next.opcode() == Opcode.GETFIELD)) {
+            pendingFunction = OptionalInt.empty();
+        }
+    }
+
     private void access(FieldInstruction field) {
         int size = TypeKind.from(field.typeSymbol()).slotSize();
         switch (field.opcode()) {
@@ -112,7 +141,8 @@ final class Invocations {
                 call.name().stringValue() + call.type().stringValue(),
                 hasReceiver && isThis(operands),
                 call.opcode() != Opcode.INVOKESPECIAL,
-                /* deferred= */ false));
+                /* deferred= */ false,
+                /* certain= */ true));
         replace(operands, TypeKind.from(call.typeSymbol().returnType()).slotSize());
     }
 
@@ -129,7 +159,9 @@ final class Invocations {
                             && kind != DirectMethodHandleDesc.Kind.CONSTRUCTOR
                             && isThis(captured),
                     kind.name().endsWith("VIRTUAL"),
-                    /* deferred= */ true));
+                    /* deferred= */ true,
+                    /* certain= */ false));
+            pendingFunction = OptionalInt.of(found.size() - 1);
         }
         replace(captured, TypeKind.from(site.typeSymbol().returnType()).slotSize());
     }

@@ -1,5 +1,6 @@
 package io.incumbent.client;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -89,6 +90,11 @@ public final class LeaderOnlyMethods {
     public static boolean isTriggered(Class<?> type, Method method) {
         var triggers = MethodTriggers.of(type, method);
         return triggers.isScheduled() || triggers.isMessageListener();
+    }
+
+    /** Returns whether the method, or one that it overrides or implements, has the annotation. */
+    public static boolean inherits(Class<?> type, Method method, Class<? extends Annotation> annotation) {
+        return MethodTriggers.of(type, method).types().contains(annotation);
     }
 
     /** Returns the result of a skipped call. Empty stands for null. */

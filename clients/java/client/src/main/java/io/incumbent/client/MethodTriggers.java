@@ -84,6 +84,11 @@ record MethodTriggers(Set<Class<?>> types) {
         return includesAnyOf(MESSAGE_LISTENERS);
     }
 
+    boolean implementsJdkInterface() {
+        return types.stream()
+                .anyMatch(type -> !type.isAnnotation() && type.getName().startsWith("java."));
+    }
+
     boolean isCalledByFramework() {
         return isScheduled() || isMessageListener() || includesAnyOf(CALLBACKS);
     }

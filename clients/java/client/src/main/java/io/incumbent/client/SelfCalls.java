@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the calls within a bean that bypass {@code @LeaderOnly}. This class is for framework modules.
@@ -45,13 +46,13 @@ public final class SelfCalls {
      */
     public void checkProxied() {
         var remedy = "Call the method through an injected bean, or make the caller @LeaderOnly too.";
-        reject(find(this::isEntryPoint, _ -> true, _ -> true), remedy);
-        var possible = find(this::isPublicOutsideJdk, _ -> true, _ -> true);
+        reject(find(this::isEntryPoint, Call::certain, Call::certain), remedy);
+        var possible = find(it -> isEntryPoint(it) || isPublicOutsideJdk(it), _ -> true, _ -> true);
         if (!possible.isEmpty()) {
             Log.log(
                     Level.WARNING,
-                    "In " + type.getName() + ", " + String.join(", ", possible) + ". If another bean uses that public"
-                            + " caller, the call bypasses @LeaderOnly, and also runs on a standby.");
+                    "In " + type.getName() + ", " + String.join(", ", possible) + ". Unless only leader-only methods"
+                            + " reach it, such a call bypasses @LeaderOnly, and also runs on a standby.");
         }
     }
 
@@ -63,10 +64,10 @@ public final class SelfCalls {
     public void checkSubclassed() {
         Predicate<Call> isImmediate = call -> !call.deferred();
         reject(
-                find(Constructor.class::isInstance, isImmediate, isImmediate),
-                "A constructor's calls are not intercepted. Use runOnElection instead.");
+                find(SelfCalls::isInitializer, isImmediate, isImmediate),
+                "Calls during the creation of a bean are not intercepted. Use runOnElection instead.");
         reject(
-                find(this::isEntryPoint, _ -> true, call -> !call.virtual()),
+                find(this::isEntryPoint, Call::certain, call -> !call.virtual()),
                 "A call through super is not intercepted. Make the caller @LeaderOnly too.");
     }
 
@@ -88,14 +89,24 @@ public final class SelfCalls {
         }
     }
 
+    private static boolean isInitializer(Executable member) {
+        return member instanceof Constructor
+                || Stream.of(member.getAnnotations())
+                        .anyMatch(it -> it.annotationType().getName().equals("jakarta.inject.Inject"));
+    }
+
     private boolean isEntryPoint(Executable member) {
         if (!(member instanceof Method method)) {
             return true;
         }
         boolean isExposed = graph.isExposed(method);
-        // A library's class can offer methods that the application never uses, such as Consumer.andThen.
+        // A library or an interface can offer methods that the application never uses, and a leader-only method can
+        // pass
+        // its bean to an executor as a Runnable.
         if (isExposed
                 && !graph.isCalled(method)
+                && !method.isDefault()
+                && !MethodTriggers.of(type, method).implementsJdkInterface()
                 && codeSourceOf(method.getDeclaringClass()).equals(codeSourceOf(type))) {
             return true;
         }
@@ -144,7 +155,8 @@ public final class SelfCalls {
             if (call.target() instanceof Method method && !method.isSynthetic() && isLeaderOnly.test(method)) {
                 // The subclass intercepts an inherited method at its bridge.
                 boolean viaBridge = caller instanceof Method bridge && bridge.isBridge();
-                if (bypasses.test(viaBridge ? new Call(method, /* virtual= */ true, call.deferred()) : call)) {
+                if (bypasses.test(
+                        viaBridge ? new Call(method, /* virtual= */ true, call.deferred(), call.certain()) : call)) {
                     found.add((start instanceof Method ? start.getName() : "a constructor") + " calls "
                             + method.getName());
                 }

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.incumbent.client.testing.ClientLog;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -39,8 +42,8 @@ class SelfCallsTest {
             process(id * 2 + (id << sizes[0]), items.isEmpty() ? new Object[] {this} : "a" + id, sizes.length / 2.0);
         }
 
-        Runnable reference() {
-            return this::run;
+        void reference(Executor executor) {
+            executor.execute(this::run);
         }
 
         void inLambda(List<String> items) {
@@ -166,6 +169,33 @@ class SelfCallsTest {
         final List<Runnable> tasks = List.of(this::run, () -> process(1, "", 0));
     }
 
+    interface Convenience {
+        void work();
+
+        default void workTwice() {
+            work();
+            work();
+        }
+    }
+
+    static class Callbacks implements Runnable, Convenience {
+        final Map<String, Runnable> handlers = new HashMap<>();
+        final List<Runnable> steps = List.of(this::work);
+
+        void register() {
+            handlers.put("a", () -> work());
+        }
+
+        @Override
+        public void run() {
+            work();
+        }
+
+        @Override
+        @LeaderOnly
+        public void work() {}
+    }
+
     static class Overriding extends Job {
         @Override
         void run() {
@@ -198,8 +228,19 @@ class SelfCallsTest {
             calls(PublicHelper.class).checkProxied();
             calls(PublicHelper.class)
                     .warnAboutBypassedFences(method -> method.getName().equals("write"));
-            assertThat(log.matching("helper calls run. If another bean")).hasSize(1);
+            assertThat(log.matching("helper calls run. Unless only leader-only"))
+                    .hasSize(1);
             assertThat(log.matching("batch calls write. Such a call bypasses fenced"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void doesNotRejectCallbacksWhoseCallerIsUnknown() {
+        try (var log = new ClientLog()) {
+            calls(Callbacks.class).checkProxied();
+
+            assertThat(log.matching("a constructor calls work, register calls work, run calls work"))
                     .hasSize(1);
         }
     }

@@ -12,7 +12,8 @@ final class Enlistment {
 
     private static final String SECOND_DATA_SOURCE = "Fenced work runs in a JTA transaction, which cannot enlist a"
             + " second data source without XA. Use that data source within QuarkusTransaction.suspendingExisting() for"
-            + " autocommit, or within QuarkusTransaction.requiringNew() for a transaction of its own.";
+            + " autocommit. QuarkusTransaction.requiringNew() gives it a transaction of its own, except in a method with"
+            + " fenced = true, which fences every transaction.";
 
     private static final String OLDER_CONNECTION = "Fenced work runs in a JTA transaction, which cannot use or close a"
             + " connection that was acquired before it began. Acquire the connection within the transaction, or use and"

@@ -98,7 +98,7 @@ class GatedMethods {
         var all = methodsOf(type);
         all.forEach(method -> register(bean, method, onClass));
         if (onClass.isEmpty()) {
-            rejectDefaultMethods(type);
+            IgnoredAnnotations.reject(type, all);
         }
         boolean hasAnnotatedMethod = all.stream().anyMatch(GatedMethods::isAnnotated);
         hasLeaderOnlyBeans |= hasAnnotatedMethod || onClass.isPresent();
@@ -124,15 +124,6 @@ class GatedMethods {
             }
         } else if (onClass.isPresent() && LeaderOnlyMethods.isTriggered(type, method)) {
             get(type, method, onClass.get());
-        }
-    }
-
-    private static void rejectDefaultMethods(Class<?> type) {
-        for (var method : type.getMethods()) {
-            if (method.isDefault() && isAnnotated(method)) {
-                throw new IllegalStateException(type.getName() + "." + method.getName() + " would run on every replica,"
-                        + " because Quarkus ignores @LeaderOnly in an interface. Annotate a method of the class.");
-            }
         }
     }
 

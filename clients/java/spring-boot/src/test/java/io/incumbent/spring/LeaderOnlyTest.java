@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -161,8 +162,8 @@ class LeaderOnlyTest {
             term();
         }
 
-        Runnable reference() {
-            return this::term;
+        void reference(Executor executor) {
+            executor.execute(this::term);
         }
     }
 

@@ -71,7 +71,7 @@ class RolloutTest {
                     .containsSubsequence(
                             "Attached to Incumbent",
                             "is active in term",
-                            "longJob has run for longer than the stop timeout of 500 ms. A rollout can",
+                            "longJob has run for longer than the stop timeout of 500 ms. A handover waits",
                             "incumbent.application.stop-timeout",
                             "WARNING io.incumbent.client - The work failed while",
                             "has stopped because the session is closing",
