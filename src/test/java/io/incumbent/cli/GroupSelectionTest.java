@@ -76,10 +76,13 @@ class GroupSelectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", " "})
-    void settingsWithoutGroupSelectGroupOfLocalInstance(String group) throws IOException {
+    void changeThroughLocalInstanceRequiresGroupNameInSettings(String group) throws IOException {
         listener.respond("/leadership/pause", "{}");
 
-        assertThat(run(group, "pause").out()).startsWith("Group: shop\n");
+        var result = run(group, "pause");
+
+        assertThat(result.action()).isEqualTo(new Action.Exit(3));
+        assertThat(result.err()).contains("the settings name no group");
     }
 
     @ParameterizedTest

@@ -133,7 +133,7 @@ class CoreMutantTest {
             new CoreMutant(
                     "does not resume the work after a failed nomination",
                     "handover/SuccessorTransitions",
-                    "if (awaiting.isNomination()) { draft.emit(",
+                    "if (awaiting.isNomination() && !search.holdsWork()) { draft.emit(",
                     "if (false) { draft.emit(",
                     Invariant.WORK_RESUMED),
             new CoreMutant(

@@ -148,6 +148,17 @@ class WorkTrackerTest {
     }
 
     @Test
+    void deliveriesResumeForOverdueWorkUnlessTheApplicationIsShuttingDown() {
+        start();
+        work.reportState(WorkState.OVERDUE, TERM);
+        assertThat(work.acceptsDeliveries()).isTrue();
+
+        work.apply(new WorkEvent.Closing());
+
+        assertThat(work.acceptsDeliveries()).isFalse();
+    }
+
+    @Test
     void trafficWaitsForAPassedCheckOfTheSameRun() {
         checkProgram();
         assertThat(work.acceptsDeliveries()).isFalse();
