@@ -10,13 +10,13 @@ import io.incumbent.webhook.dispatch.delivery.http.Connections.PendingRequest;
 import io.incumbent.webhook.dispatch.delivery.http.SendResult.NoResponse;
 import io.incumbent.webhook.dispatch.delivery.http.SendResult.NotConnected;
 import io.incumbent.webhook.dispatch.delivery.http.SendResult.NotPermitted;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.impl.ContextInternal;
 import io.vertx.core.impl.VertxInternal;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,7 +48,7 @@ public final class TargetClient {
 
     private final Route route;
     private final Duration connectTimeout;
-    private final Context eventLoop;
+    private final ContextInternal eventLoop;
     private final CurrentConnections connections;
 
     private record Request(Map<String, String> headers, Buffer body, Duration timeout, BooleanSupplier maySend) {}
@@ -81,7 +81,7 @@ public final class TargetClient {
             Map<String, String> headers, byte[] body, Duration timeout, BooleanSupplier maySend) {
         var request = new Request(headers, Buffer.buffer(body), timeout, maySend);
         var result = new CompletableFuture<SendResult>();
-        eventLoop.runOnContext(_ -> {
+        afterPendingReads(() -> {
             try {
                 sendWhenConnected(request, connections.open())
                         .map(route::attribute)
@@ -91,6 +91,18 @@ public final class TargetClient {
             }
         });
         return result;
+    }
+
+    /**
+     * Runs the task after the event loop has polled its sockets again. Bytes that a target has sent after its response
+     * then close their connection, instead of being taken for the response to the next request.
+     */
+    private void afterPendingReads(Runnable task) {
+        Runnable onContext = () -> eventLoop.runOnContext(_ -> task.run());
+        // Netty runs a task that is scheduled from within another task only in its next iteration.
+        eventLoop.runOnContext(_ -> {
+            var _ = eventLoop.nettyEventLoop().schedule(onContext, 0, TimeUnit.NANOSECONDS);
+        });
     }
 
     private Future<SendResult> sendWhenConnected(Request request, Future<PendingRequest> connection) {

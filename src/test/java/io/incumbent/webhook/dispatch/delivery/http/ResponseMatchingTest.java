@@ -1,5 +1,6 @@
 package io.incumbent.webhook.dispatch.delivery.http;
 
+import java.util.concurrent.CompletableFuture;
 import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +51,36 @@ class ResponseMatchingTest {
                 random -> assertResponsesMatchRequests(random.ints(random.nextInt(2, 9), 0, Behavior.values().length)
                         .mapToObj(i -> Behavior.values()[i])
                         .toList()));
+    }
+
+    /** The next request is queued while the event loop is busy, so the extra response is still in the socket. */
+    @Test
+    void readsExtraResponseBeforeReusingConnection() {
+        var chained = new CompletableFuture<Boolean>();
+        var firstReceived = new CompletableFuture<Boolean>();
+        var extraSent = new CompletableFuture<Boolean>();
+        try (var server = RawServer.withScript(peer -> {
+            while (true) {
+                var body = peer.readRequest();
+                chained.join();
+                peer.send(RawServer.okResponse(body));
+                if (body.equals("first")) {
+                    firstReceived.join();
+                    peer.send(RawServer.okResponse("of nobody"));
+                    extraSent.complete(true);
+                }
+            }
+        })) {
+            var client = ClientFixture.client(server.port());
+            var second = ClientFixture.sendAsync(client, "first", () -> true).thenCompose(_ -> {
+                firstReceived.complete(true);
+                extraSent.join();
+                return ClientFixture.sendAsync(client, "second", () -> true);
+            });
+            chained.complete(true);
+
+            assertThat(ClientFixture.assertResponse(second.join()).body()).isEqualTo("second");
+        }
     }
 
     private static void assertResponsesMatchRequests(List<Behavior> behaviors) {
