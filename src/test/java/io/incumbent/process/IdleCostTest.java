@@ -181,9 +181,9 @@ class IdleCostTest {
         // The standby reads the term after each rejected bid.
         assertThat(standbyStatements).isBetween(1L, maxStatements);
         assertThat(leaseReads).isLessThanOrEqualTo(4 * (renewals / 10 + 1));
-        // Two concurrent calls can cause one additional connection to be opened.
+        // Two concurrent calls can cause each of the four instances to open one additional connection.
         assertThat(redisLog.nonScriptCommands())
-                .hasSizeLessThanOrEqualTo(2)
+                .hasSizeLessThanOrEqualTo(4)
                 .allSatisfy(command -> assertThat(command).contains("\"hello\""));
         assertThat(cpuPercentages).allMatch(percent -> percent < MAX_CPU_PERCENT);
         assertThat(dispatcherStatements)
