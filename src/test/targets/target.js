@@ -43,5 +43,15 @@ const server = http.createServer((request, response) => {
 server.maxRequestsPerSocket = Number(maxRequests);
 // Node adds one second to keepAliveTimeout, so short idle timeouts use a timer instead.
 server.keepAliveTimeout = 60000;
-if (idleMillis !== "0") setInterval(() => server.closeIdleConnections(), Number(idleMillis));
+if (idleMillis !== "0") {
+  // closeIdleConnections() would also close new connections, whose first request has yet to arrive.
+  const timers = new WeakMap();
+  server.on("request", ({socket}, response) => {
+    clearTimeout(timers.get(socket));
+    response.on("finish", () => {
+      const timer = setTimeout(() => socket.destroy(), Number(idleMillis));
+      timers.set(socket, timer);
+    });
+  });
+}
 server.listen(Number(port), "127.0.0.1");
