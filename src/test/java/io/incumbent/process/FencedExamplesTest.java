@@ -97,7 +97,7 @@ class FencedExamplesTest {
             LogTail.awaitMatch(
                     run(example, fakeLeader.getAddress().getPort()),
                     100,
-                    "(?m)^" + example.failurePrefix + "term 999 of group \"default\"");
+                    "(?m)^" + example.failurePrefix + "term 999 of group \"shop\"");
         } finally {
             fakeLeader.stop(0);
         }
@@ -106,7 +106,7 @@ class FencedExamplesTest {
     private static HttpServer startFakeLeader(int term) throws IOException {
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            var response = "{\"group\":\"default\",\"term\":%d}".formatted(term).getBytes(UTF_8);
+            var response = "{\"group\":\"shop\",\"term\":%d}".formatted(term).getBytes(UTF_8);
             exchange.sendResponseHeaders(200, response.length);
             exchange.getResponseBody().write(response);
             exchange.close();
