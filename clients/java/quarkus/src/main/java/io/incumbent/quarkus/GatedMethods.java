@@ -128,7 +128,7 @@ class GatedMethods {
     }
 
     /** Returns the declared and inherited methods, without the overridden ones. */
-    private static Collection<Method> methodsOf(Class<?> beanClass) {
+    static Collection<Method> methodsOf(Class<?> beanClass) {
         var bySignature = new HashMap<String, Method>();
         for (Class<?> type = beanClass; type != null; type = type.getSuperclass()) {
             for (var method : type.getDeclaredMethods()) {

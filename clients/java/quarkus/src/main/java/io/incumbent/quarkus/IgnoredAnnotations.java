@@ -24,6 +24,7 @@ final class IgnoredAnnotations {
         }
         var defaults = Stream.of(bean.getMethods()).filter(Method::isDefault);
         Stream.concat(defaults, methods.stream().filter(method -> !isAnnotated(method)))
+                .filter(method -> methods.stream().noneMatch(other -> mayOverride(other, method)))
                 .filter(method -> LeaderOnlyMethods.inherits(bean, method, LeaderOnly.class))
                 .findFirst()
                 .ifPresent(method -> {
@@ -31,6 +32,14 @@ final class IgnoredAnnotations {
                             + " replica, because Quarkus ignores @LeaderOnly in an interface and on an overridden"
                             + " method. Annotate the method in the class that implements it.");
                 });
+    }
+
+    /** A generic method has other parameter types than its implementation, so the bean's methods include both. */
+    private static boolean mayOverride(Method method, Method inherited) {
+        return method.getName().equals(inherited.getName())
+                && method.getParameterCount() == inherited.getParameterCount()
+                && method.getDeclaringClass() != inherited.getDeclaringClass()
+                && inherited.getDeclaringClass().isAssignableFrom(method.getDeclaringClass());
     }
 
     private static boolean isAnnotated(Method method) {

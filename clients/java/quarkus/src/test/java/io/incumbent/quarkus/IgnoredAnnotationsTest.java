@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import jakarta.enterprise.inject.Vetoed;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +41,21 @@ class IgnoredAnnotationsTest {
     }
 
     @Vetoed
+    abstract static class Template<T> {
+        @LeaderOnly
+        void tick() {}
+
+        abstract void handle(T item);
+    }
+
+    @Vetoed
+    static class Handler extends Template<String> {
+        @Override
+        @LeaderOnly
+        void handle(String item) {}
+    }
+
+    @Vetoed
     static class Inheriting implements WithDefault {}
 
     @ParameterizedTest
@@ -51,16 +64,13 @@ class IgnoredAnnotationsTest {
         assertThatThrownBy(() -> check(bean)).hasMessageContaining(bean.getName() + ".run would run on every replica");
     }
 
-    @Test
-    void acceptsAnImplementationThatRepeatsTheAnnotation() {
-        assertThatCode(() -> check(Annotated.class)).doesNotThrowAnyException();
+    @ParameterizedTest
+    @ValueSource(classes = {Annotated.class, Handler.class})
+    void acceptsAnAnnotatedImplementation(Class<?> bean) {
+        assertThatCode(() -> check(bean)).doesNotThrowAnyException();
     }
 
     private static void check(Class<?> bean) {
-        IgnoredAnnotations.reject(
-                bean,
-                Stream.of(bean.getDeclaredMethods())
-                        .filter(method -> !method.isSynthetic())
-                        .toList());
+        IgnoredAnnotations.reject(bean, GatedMethods.methodsOf(bean));
     }
 }
