@@ -61,7 +61,9 @@ class ChartRunContainerTest {
         var container = wrap(fields + "ports: [{name: http, containerPort: 80}]");
 
         assertThat(container.properties()).containsAll(YAML.readTree(fields).properties());
-        assertThat(container.path("command")).map(JsonNode::asText).endsWith("--stop-timeout=30s", "--", "serve");
+        assertThat(container.path("command"))
+                .map(JsonNode::asText)
+                .endsWith("--stop-timeout=30s", "--exit-zero=failure", "--", "serve");
         assertThat(names(container.path("ports"))).containsExactly("http", "incumbent-http", "incumbent-mgmt");
         assertThat(timings(container)).containsOnly("unset");
     }

@@ -1,6 +1,5 @@
 package io.incumbent.webhook.dispatch.delivery.http;
 
-import java.util.concurrent.CompletableFuture;
 import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import io.incumbent.Seeds;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
