@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Reaps the orphans that this process inherits as PID 1 of a container, such as those of {@code docker exec}. They
+ * Reaps the orphans that this process inherits as PID 1 of a container, for example from {@code docker exec}. They
  * would otherwise remain zombies, and use up the container's process limit.
  *
  * <p>The JDK waits for each child that it has started, and reports exit code 0 if another thread reaps it first. A

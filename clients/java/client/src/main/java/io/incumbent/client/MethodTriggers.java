@@ -26,7 +26,7 @@ record MethodTriggers(Set<Class<?>> types) {
 
     private static final Set<String> SCHEDULES = Set.of("Scheduled", "Schedules");
 
-    /** A match fails the startup. Listeners that reach every replica, such as those of Redis, are not listed. */
+    /** A match fails the startup. Broadcast listeners, such as Redis subscribers, are not listed. */
     private static final Set<String> MESSAGE_LISTENERS = Set.of(
             "io.awspring.cloud.sqs.annotation.SqsHandler",
             "io.awspring.cloud.sqs.annotation.SqsListener",
