@@ -1,6 +1,6 @@
 # A local evaluation setup: four instances behind an HAProxy that routes to the leader. Do not use it in production.
-# Anyone who can reach the port can send, read and claim signals, the stores have no replicas, and the password is
-# public.
+# Anyone who can reach the port can see the status and send, read and claim signals, the stores have no replicas, and
+# the password is public.
 #   docker compose -f src/main/docker/compose.yaml up -d        (or podman-compose)
 #   curl localhost:8080/leadership
 #   curl localhost:8080/signals -H 'Idempotency-Key: order-17' -d '{"side": "buy"}'
@@ -30,6 +30,7 @@ x-instance: &instance
     INCUMBENT_REDIS_HOSTS: redis://redis:6379
     # Authentication is disabled for evaluation only. In production, use `bearer` or `standard-webhooks`.
     INCUMBENT_SIGNALS_AUTHENTICATION: none
+    # Requests through HAProxy are remote. Without this setting, the web UI would ask for a viewer token.
     INCUMBENT_DISPATCH_AUTHENTICATION: none
     # Only db-init migrates the schema. The instances just verify that it is up to date.
     INCUMBENT_SCHEMA_MODE: external

@@ -6,9 +6,9 @@ import {useTicks} from "./clock";
 import {ConfirmDialog} from "./controls";
 import {GroupOverview} from "./group-list";
 import {GroupView} from "./group-view";
-import {Message, Unavailable} from "./observed";
+import {Unavailable} from "./observed";
 import {listUrl, useRoute} from "./route";
-import {SignInButton} from "./sign-in";
+import {SignInButton, SignInRequired} from "./sign-in";
 
 function Breadcrumb({group}: {group: string}) {
   const nav = useRef<HTMLElement>(null);
@@ -29,8 +29,7 @@ function Page() {
 
   function content() {
     if (!access) return <Unavailable polled={polledAccess} />;
-    if (!access.maySee)
-      return <Message title="Sign-in required">Sign in with a viewer or operator token to view the groups.</Message>;
+    if (!access.maySee) return <SignInRequired subject="the groups" />;
     if (group) return <GroupView key={group} group={group} />;
     return <GroupOverview filter={filter} onFilter={setFilter} focusedGroup={previousGroup} />;
   }
@@ -45,7 +44,7 @@ function Page() {
             <strong>All groups</strong> <span class="dim wide">Incumbent observer</span>
           </p>
         )}
-        {access && (!access.maySee || getToken()) && <SignInButton access={access} />}
+        {access?.maySee && getToken() && <SignInButton access={access} />}
       </header>
       <main>{content()}</main>
     </>

@@ -4,6 +4,8 @@ import {
   type Access,
   type GroupStatus,
   type Leadership,
+  type Polled,
+  type PublicLeadership,
   type Queue,
   refresh,
   refreshOnLeadershipEvents,
@@ -16,7 +18,7 @@ import {Failures} from "./failures";
 import {Instances} from "./instances";
 import {Rejections} from "./rejections";
 import {Runs} from "./runs";
-import {SignInButton} from "./sign-in";
+import {SignInButton, SignInRequired} from "./sign-in";
 import {Signals} from "./signals";
 import {NOT_RESPONDING, StatusPanel, statusUnavailable} from "./status";
 import {displayName} from "./text";
@@ -25,12 +27,32 @@ import {Timeline} from "./timeline";
 /** After this many ticks, the page is shown even if some responses are still missing. */
 const MAX_LOADING_TICKS = 6;
 
+/** An instance omits the details for a remote user without a valid token. */
+const hasDetails = (polled: Polled<PublicLeadership>): polled is Polled<Leadership> =>
+  !polled.value || "instance" in polled.value;
+
 function Page() {
   const ticks = useTicks();
   const access = usePolled<Access>("access", 30_000).value;
-  const leadership = usePolled<Leadership>("leadership", 1_000);
+  const leadership = usePolled<PublicLeadership>("leadership", 1_000);
+  if (hasDetails(leadership)) return <Dashboard leadership={leadership} access={access} ticks={ticks} />;
+  return (
+    <>
+      <header class="row spread">
+        <p>
+          <strong>{leadership.value?.group}</strong> <span class="dim wide">Incumbent</span>
+        </p>
+      </header>
+      <main>
+        <SignInRequired subject="the status of the group" />
+      </main>
+    </>
+  );
+}
+
+function Dashboard({leadership, access, ticks}: {leadership: Polled<Leadership>; access?: Access; ticks: number}) {
   const polledStatus = usePolled<GroupStatus>(!!access?.maySee && "status", 1_000);
-  const snapshot = usePolled<Snapshot>("coordinator/metrics", 5_000).value;
+  const snapshot = usePolled<Snapshot>(!!leadership.value && "coordinator/metrics", 5_000).value;
   // The leader's snapshot includes the queue counts even for users who are not allowed to read the queue.
   const queue = usePolled<Queue>(!!access?.mayRead && "queue", 5_000).fresh ?? snapshot?.queue;
   const lastKnown = leadership.value;

@@ -6,14 +6,18 @@ export interface StoreStatus {
   code: string | null;
 }
 
-export interface Leadership {
+export interface PublicLeadership {
   group: string;
-  instance: string;
   role: string;
   trustedForMillis: number;
-  worstCaseFailoverMillis: number;
   asOf: string;
-  leader: {instance: string} | null;
+  leader: {term: number} | null;
+}
+
+export interface Leadership extends PublicLeadership {
+  instance: string;
+  worstCaseFailoverMillis: number;
+  leader: {instance: string; term: number} | null;
   stores: Record<"redis" | "postgresql", StoreStatus | null>;
 }
 

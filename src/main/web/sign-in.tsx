@@ -23,6 +23,29 @@ function signInLabel(access?: Access) {
   return access?.role === "none" ? "Token rejected" : `Signed in: ${access?.role ?? "…"}`;
 }
 
+/** Takes the place of the page's content for a user without a valid token. */
+export function SignInRequired({subject}: {subject: string}) {
+  document.title = "Sign-in required | Incumbent";
+  return (
+    <section class="status" aria-label="Status">
+      <div>
+        <h1>Sign-in required</h1>
+        <p>
+          {getToken() && "Your token is no longer valid. "}Sign in with a viewer or operator token to view {subject}.
+        </p>
+        <p class="dim">
+          To create a token, add a line with a random secret to the file in the setting incumbent.access.viewers-file.
+        </p>
+        <p class="row">
+          <ActionButton action={signIn} primary>
+            Sign in
+          </ActionButton>
+        </p>
+      </div>
+    </section>
+  );
+}
+
 export const SignInButton = ({access}: {access?: Access}) => (
   <ActionButton action={signIn}>{signInLabel(access)}</ActionButton>
 );

@@ -113,12 +113,13 @@ export async function checkLayoutAndAccessibility(page, state) {
   }
 }
 
-/** Starts a reverse proxy that serves a URL only under a path prefix. */
+/** Starts a reverse proxy that serves a URL only under a path prefix. Its clients are remote. */
 export async function startPrefixProxy(url) {
   const proxy = createServer((request, response) => {
     if (!request.url.startsWith("/below/here")) return response.writeHead(404).end();
     const path = request.url.replace(/^\/below\/here/, "") || "/";
-    const upstream = get(url + path.slice(1), {headers: request.headers}, upstreamResponse => {
+    const headers = {...request.headers, "x-forwarded-for": "192.0.2.7"};
+    const upstream = get(url + path.slice(1), {headers}, upstreamResponse => {
       response.writeHead(upstreamResponse.statusCode, upstreamResponse.headers);
       upstreamResponse.pipe(response);
     });

@@ -13,9 +13,9 @@ import {
   openPage,
   SHOTS,
   screenshot,
-  startPrefixProxy,
   useToken,
 } from "./browser.mjs";
+import {asksRemoteUserForToken} from "./remote-user.mjs";
 
 const [faultControl, web1, web2, web3, web4] = process.argv
   .slice(2)
@@ -217,12 +217,7 @@ try {
   await expectText(page, "1 instance with no heartbeat for more than 10 minutes");
   await confirm(button(page, "Signed in: viewer"), OPERATOR_TOKEN);
 
-  // The UI works behind a reverse proxy that adds a path prefix.
-  const proxy = await startPrefixProxy(web2.url);
-  const proxiedPage = await openPage(proxy.url);
-  await expectHeading(proxiedPage, "Leader: web-1");
-  await proxiedPage.close();
-  proxy.close();
+  await asksRemoteUserForToken(web2.url, "token-of-a-viewer", "web-1");
 
   // When only this instance is partitioned from a store, the UI must never claim that there is no leader.
   for (const [store, heading] of [

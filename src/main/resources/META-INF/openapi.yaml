@@ -7,7 +7,8 @@ info:
   description: >-
     Incumbent provides leader election and failover. At most one instance of a group is the leader at any time, and you
     can query any instance to find out which one. The API also receives webhooks, manages the queue of stored webhooks
-    (called signals), and accepts operator commands.
+    (called signals), and accepts operator commands. A remote caller without a viewer token receives only what a load
+    balancer or a leadership check needs. A request that a proxy has forwarded is remote.
 tags:
   - {name: Database, description: Database health and initialization.}
   - {name: For balancers, description: Health checks that let a load balancer route to the leader or to standbys.}
@@ -26,6 +27,7 @@ paths:
         Returns the web UI, which shows the election, the instances and the signals, if the client accepts `text/html`.
         All other clients receive the same response as from `GET /leader`. An observer returns its web UI to all clients.
       operationId: page
+      security: [{}, {token: []}]
       responses:
         "200":
           description: This instance is the verified leader, or the client requested the web UI.
@@ -45,6 +47,7 @@ paths:
       summary: Open the web UI or check for leadership
       description: Returns the same status and headers as GET, without a body.
       operationId: pageHead
+      security: [{}, {token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
@@ -57,6 +60,7 @@ paths:
         Returns 200 only on the verified leader. The response is served from memory. `HEAD` returns the same status
         without a body.
       operationId: leader
+      security: [{}, {token: []}]
       responses:
         "200":
           description: This instance is the verified leader.
@@ -75,6 +79,7 @@ paths:
       summary: Check whether this instance is the leader
       description: Returns the same status and headers as GET, without a body.
       operationId: leaderHead
+      security: [{}, {token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
@@ -88,6 +93,7 @@ paths:
         `HEAD` returns the same status without a body. A leader whose leadership validity period has expired returns 503
         both here and at `/leader`.
       operationId: follower
+      security: [{}, {token: []}]
       responses:
         "200":
           description: This instance is a standby.
@@ -112,6 +118,7 @@ paths:
       summary: Check whether this instance is a standby
       description: Returns the same status and headers as GET, without a body.
       operationId: followerHead
+      security: [{}, {token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
@@ -124,6 +131,7 @@ paths:
         Every instance serves this from memory. The response never names a leader that may be out of date. If the leader
         is unknown, `leader` is null.
       operationId: leadership
+      security: [{}, {token: []}]
       responses:
         "200":
           description: The leadership status as seen by this instance.
@@ -142,6 +150,7 @@ paths:
       summary: Get the leadership status
       description: Returns the same status and headers as GET, without a body.
       operationId: leadershipHead
+      security: [{}, {token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
          "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
@@ -155,6 +164,7 @@ paths:
         including an ongoing gap. Entries are read from the database and paginated, newest first. They are deleted after
         `incumbent.history.retention`.
       operationId: history
+      security: [{}, {token: []}]
       parameters:
         - {$ref: "#/components/parameters/Instance"}
         - {$ref: "#/components/parameters/Reason"}
@@ -180,6 +190,8 @@ paths:
                          seenBy: null, lastRenewed: null}
                     next: null
         "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -191,6 +203,7 @@ paths:
       summary: List the leadership history
       description: Returns the same status and headers as GET, without a body.
       operationId: historyHead
+      security: [{}, {token: []}]
       parameters:
         - {$ref: "#/components/parameters/Instance"}
         - {$ref: "#/components/parameters/Reason"}
@@ -199,9 +212,10 @@ paths:
         - {$ref: "#/components/parameters/HistoryCursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
-        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
-         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
-         "503": {description: Same as GET.}, default: {description: Same as GET.}}
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
   "/leadership/terms/{term}":
     get:
       tags: [Leadership]
@@ -211,6 +225,7 @@ paths:
         this request, and it never uses information that may be out of date. Validate the term before every side effect,
         because the leader can release it at any time.
       operationId: term
+      security: [{}, {token: []}]
       parameters: [{$ref: "#/components/parameters/Term"}]
       responses:
         "200":
@@ -247,6 +262,7 @@ paths:
       summary: Validate a term (fencing token)
       description: Returns the same status and headers as GET, without a body.
       operationId: termHead
+      security: [{}, {token: []}]
       parameters: [{$ref: "#/components/parameters/Term"}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "404": {description: Same as GET.},
@@ -262,9 +278,10 @@ paths:
         first event contains the current state. A keep-alive comment is sent every 15 s. On every lease renewal, the
         leader also repeats its state in an event named `trust`, which has no `id`. To resume after a disconnect, send
         the ID of the last event in the `Last-Event-ID` header. The instance replays the missed events if they are among
-        the last 256 changes that this process has seen. Otherwise it sends the current state. The stream ends when the
-        instance shuts down. Clients that stop reading are disconnected.
+        the last 256 changes that this process has seen. Otherwise, and to a remote caller without a token, it sends the
+        current state. The stream ends when the instance shuts down. Clients that stop reading are disconnected.
       operationId: leadershipEvents
+      security: [{}, {token: []}]
       parameters:
         - {name: Last-Event-ID, in: header,
             description: The ID of the last event that the client received., schema: {type: string}}
@@ -283,6 +300,7 @@ paths:
       summary: Check the leadership event stream
       description: Returns the same status and headers as GET, without sending any events.
       operationId: leadershipEventsHead
+      security: [{}, {token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
@@ -341,6 +359,7 @@ paths:
                     deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: [], rejected: []}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -357,8 +376,9 @@ paths:
       security: [{token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
-         "405": {description: Same as GET.}, "406": {description: Same as GET.}, "431": {description: Same as GET.},
-         "500": {description: Same as GET.}, "503": {description: Same as GET.}, default: {description: Same as GET.}}
+         "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
   /instances:
     get:
       tags: [Instances]
@@ -383,6 +403,7 @@ paths:
                        role: standby, roleLabel: Standby, storeError: null, actions: [transfer, cordon]}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -398,8 +419,9 @@ paths:
       parameters: [{$ref: "#/components/parameters/StaleAfter"}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
-         "405": {description: Same as GET.}, "406": {description: Same as GET.}, "431": {description: Same as GET.},
-         "500": {description: Same as GET.}, "503": {description: Same as GET.}, default: {description: Same as GET.}}
+         "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
   /coordinator/metrics:
     get:
       tags: [Leadership]
@@ -408,6 +430,7 @@ paths:
         The response is served from memory and does not query Redis or PostgreSQL. `currentLeaderRedis` and
         `currentLeaderDb` come from the last consistency check, which ran at `leadersComparedAt`.
       operationId: coordinatorMetrics
+      security: [{}, {token: []}]
       responses:
         "200":
           description: A snapshot of the state and counters.
@@ -428,6 +451,8 @@ paths:
                           queue: {asOf: "2026-01-02T03:05:09.000Z", queued: 3, failed: 1, processing: 2, expiredClaims: 0, held: 0, dead: 0,
                                   oldestDueSeconds: 0.4}}
         "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -438,10 +463,11 @@ paths:
       summary: Get this instance's state and counters
       description: Returns the same status and headers as GET, without a body.
       operationId: coordinatorMetricsHead
+      security: [{}, {token: []}]
       responses:
-        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
-         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
-         default: {description: Same as GET.}}
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, default: {description: Same as GET.}}
   /health/db:
     get:
       tags: [Database]
@@ -452,6 +478,7 @@ paths:
         initialization state, which no longer changes once it is `READY`. Whether PostgreSQL is responding is determined
         from the election's own queries, which run in every renew interval.
       operationId: databaseHealth
+      security: [{}, {token: []}]
       responses:
         "200":
           description: The database is initialized, and PostgreSQL is responding.
@@ -505,6 +532,7 @@ paths:
       summary: Get database health
       description: Returns the same status and headers as GET, without a body.
       operationId: databaseHealthHead
+      security: [{}, {token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
@@ -1499,6 +1527,7 @@ paths:
                               expectCron: null, overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -1513,8 +1542,9 @@ paths:
       security: [{token: []}]
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
-         "405": {description: Same as GET.}, "406": {description: Same as GET.}, "431": {description: Same as GET.},
-         "500": {description: Same as GET.}, "503": {description: Same as GET.}, default: {description: Same as GET.}}
+         "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
   /groups/{group}/status:
     get:
       tags: [Observer]
@@ -1566,6 +1596,7 @@ paths:
                     deliveries: {dead: 0, oldestWaitingSeconds: 0.0, failing: false, pauses: [], rejected: []}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
         "404": {$ref: "#/components/responses/NoSuchGroup"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
@@ -1583,9 +1614,9 @@ paths:
         - {$ref: "#/components/parameters/Group"}
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
-         "404": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
-         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
-         default: {description: Same as GET.}}
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         "503": {description: Same as GET.}, default: {description: Same as GET.}}
   /groups/{group}/leadership/history:
     get:
       tags: [Observer]
@@ -1624,6 +1655,7 @@ paths:
                     next: null
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
         "404": {$ref: "#/components/responses/NoSuchGroup"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
@@ -1647,9 +1679,9 @@ paths:
         - {$ref: "#/components/parameters/Limit"}
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
-         "404": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
-         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
-         default: {description: Same as GET.}}
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         "503": {description: Same as GET.}, default: {description: Same as GET.}}
 components:
   securitySchemes:
     token:
@@ -1828,8 +1860,9 @@ components:
             available."}
     DatabaseStatus:
       description: The status of the database and its initialization, as seen by this instance.
+        Only local callers and viewers receive the optional fields.
       type: object
-      required: [status, state, progress, message, since, attempts, lastError, silentForMillis, postgresql, pools]
+      required: [status]
       properties:
         status: {type: string, enum: [UP, DOWN], examples: [DOWN],
           description: "`UP` if the database is initialized and responding."}
@@ -2139,9 +2172,9 @@ components:
         at: {type: string, $ref: "#/components/schemas/Instant",
           description: When the failure occurred (clock of the responding instance).}
     Leader:
-      description: The current leader.
+      description: The current leader. Only local callers and viewers receive the optional fields.
       type: object
-      required: [instance, hostname, address, term, since]
+      required: [term]
       properties:
         instance: {type: string, examples: [web-0-1c9e04ab], description: The leader's instance ID.}
         hostname: {type: string, examples: [web-0], description: The name of the leader's host or pod.}
@@ -2177,9 +2210,9 @@ components:
           description: "Whether the group's work is failing, as in `GET /status`. It is updated every 5 seconds."}
     Leadership:
       description: The leadership status as seen by this instance at the time of the request.
+        Only local callers and viewers receive the optional fields.
       type: object
-      required: [group, instance, role, term, trustedForMillis, leader, revision, waitingFor, stores, application, work, paused, pause, asOf,
-                worstCaseFailoverMillis, signalsGivenUp, databaseFingerprint]
+      required: [group, role, term, trustedForMillis, asOf, leader, work]
       properties:
         group: {type: string, examples: [default], description: The name of the election group.}
         instance: {type: string, examples: [web-0-1c9e04ab],
@@ -2222,8 +2255,9 @@ components:
           description: An opaque digest with which the CLI checks that it has the database settings of this instance.}
     LeadershipEvent:
       description: The leadership status as seen by an instance, as of this event.
+        Only local callers and viewers receive the optional fields.
       type: object
-      required: [group, instance, role, term, leader, at, asOf, trustedForMillis]
+      required: [group, role, term, trustedForMillis, asOf, leader]
       properties:
         group: {type: string, examples: [default], description: The name of the election group.}
         instance: {type: string, examples: [web-0-1c9e04ab], description: The ID of the instance that sent the event.}
@@ -2337,9 +2371,9 @@ components:
           description: "When a caller first timed out waiting for a connection (clock of the responding instance). Null
             unless all connections have been in use since then."}
     PresentTerm:
-      description: The current term at the time of the request.
+      description: The current term at the time of the request. Only local callers and viewers receive `instance`.
       type: object
-      required: [group, term, instance, trustedForMillis, trustedUntil]
+      required: [group, term, trustedForMillis, trustedUntil]
       properties:
         group: {type: string, examples: [default], description: The name of the election group.}
         term: {type: integer, format: int64, examples: [7], description: "The term, which is the fencing token."}
@@ -2839,13 +2873,16 @@ components:
       description: The request body is invalid. The response explains what is wrong and what is expected.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unauthenticated:
-      description: The token is missing or unknown. See `incumbent.dispatch.bearer-tokens`.
+      description: The token is missing or unknown. See `incumbent.access.*` and `incumbent.dispatch.bearer-tokens`.
       headers: {WWW-Authenticate: {description: The required authentication scheme., schema: {type: string}}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Closed:
       description: >-
         The queue API is disabled because neither `incumbent.dispatch.authentication` nor any tokens are configured, or
         the token does not have the required role.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    NoViewer:
+      description: The caller is remote, and no tokens are configured. Set `incumbent.access.viewers-file`.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoOperator:
       description: >-

@@ -10,8 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Creates the checks of delivery targets, the application's health URL, and API authentication. */
 final class EndpointChecks {
@@ -60,10 +58,7 @@ final class EndpointChecks {
         config.viewersFile().ifPresent(file -> checks.add(tokenFile("access.viewers-file", file)));
         config.workersFile().ifPresent(file -> checks.add(tokenFile("access.workers-file", file)));
         config.operatorsFile().ifPresent(file -> checks.add(tokenFile("access.operators-file", file)));
-        config.keys().ifPresent(location -> {
-            checks.add(new SingleCheck("access.keys", () -> keySet(location, config)));
-            checks.add(new SingleCheck("access.roles", () -> roles(config)));
-        });
+        config.keys().ifPresent(location -> checks.add(new SingleCheck("access.keys", () -> keySet(location, config))));
         return checks.isEmpty()
                 ? List.of(SingleCheck.skipped("access", "No token file or key set is configured."))
                 : checks;
@@ -88,22 +83,5 @@ final class EndpointChecks {
         } catch (IOException e) {
             return Result.ofError(name, e, fix);
         }
-    }
-
-    private static Result roles(AccessConfig config) {
-        var name = "access.roles";
-        var ambiguous = Stream.of(config.viewers(), config.workers(), config.operators())
-                .flatMap(Optional::stream)
-                .flatMap(List::stream)
-                .map(String::strip)
-                .filter(principal -> !principal.startsWith("user:") && !principal.startsWith("group:"))
-                .distinct()
-                .toList();
-        return ambiguous.isEmpty()
-                ? Result.ok(name, "Each role assignment names either a user or a group.")
-                : Result.warning(
-                        name,
-                        "These names match both a user and a group: " + String.join(", ", ambiguous) + ".",
-                        "Write user:NAME or group:NAME in incumbent.access.viewers, workers and operators.");
     }
 }

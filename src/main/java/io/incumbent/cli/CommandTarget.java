@@ -99,6 +99,9 @@ record CommandTarget(Invocation invocation) {
     /** Uses the local instance only if its heartbeat shows that it uses this very database, and not a copy. */
     private int verifyAndRun(ElectionDatabase database) {
         var clients = ApiClient.all(invocation);
+        if (!clients.getFirst().instance().hasDetails() && canUseDatabase()) {
+            return runOnDatabase(database); // The instance is behind a proxy or a container's published port.
+        }
         var id = clients.getFirst().leadership().path("instance").asText();
         if (new InstanceNames(database.instancesOf(clients.getFirst().group())).hasHeartbeat(id)) {
             return runOverHttp(clients);

@@ -2,7 +2,6 @@ package io.incumbent.check;
 
 import static io.incumbent.check.Result.Status.FAILED;
 import static io.incumbent.check.Result.Status.OK;
-import static io.incumbent.check.Result.Status.WARNING;
 import static io.incumbent.check.ResultAssertions.assertResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,19 +63,13 @@ class EndpointChecksTest {
     }
 
     @Test
-    void findsUnreachableKeySetAndAmbiguousRoleAssignment() {
-        var config = TestConfig.of(
-                AccessConfig.class,
-                Map.of(
-                        "incumbent.access.keys",
-                        "http://127.0.0.1:" + Ports.free(),
-                        "incumbent.access.operators",
-                        "group:sre,admins"));
+    void findsUnreachableKeySet() {
+        var config =
+                TestConfig.of(AccessConfig.class, Map.of("incumbent.access.keys", "http://127.0.0.1:" + Ports.free()));
 
         var results = CheckRunner.run(EndpointChecks.access(config));
 
         assertResult(results, "access.keys", FAILED, "cannot load", "jwks_uri");
-        assertResult(results, "access.roles", WARNING, ": admins.", "group:NAME");
     }
 
     private List<Result> checkTarget(String url, Map<String, String> environment) {

@@ -84,7 +84,8 @@ class ReleasedCommandLinesTest {
     void sendsSameRequest(String line, String request) {
         try (var api = new StubApi()) {
             api.respond("/leadership", """
-                    {"group":"a","role":"leader","trustedForMillis":1,"leader":{"instance":"a-0123abcd"}}""")
+                    {"group":"a","instance":"a-0123abcd","role":"leader","trustedForMillis":1,
+                     "leader":{"instance":"a-0123abcd"}}""")
                     .respond("/instances", "[{\"instance\":\"a-0123abcd\"}]")
                     .respond(request.split("[ ?]", -1)[1], "{}");
 

@@ -21,7 +21,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class StubApi implements AutoCloseable {
 
-    static final String LEADERSHIP = "{\"group\":\"shop\",\"role\":\"follower\",\"trustedForMillis\":0}";
+    static final String LEADERSHIP =
+            "{\"group\":\"shop\",\"instance\":\"web-1-1000000c\",\"role\":\"follower\",\"trustedForMillis\":0}";
 
     /** The status that closes the connection instead of responding. */
     public static final int NO_RESPONSE = 0;

@@ -19,9 +19,23 @@ final class IntentionalChanges {
     private static final Pattern PARTIAL_ROLLBACK =
             Pattern.compile("io\\.incumbent\\.client\\.(Checkpoint|SurroundingTransaction)\\b.*");
 
+    /** These fields revealed names, reasons and metrics to anyone. A remote caller now needs a token for them. */
+    private static final Pattern FIELDS_FOR_VIEWERS = Pattern.compile("(%s) required"
+            .formatted(String.join(
+                    "|",
+                    "Leadership\\.(instance|revision|waitingFor|stores|application|paused|pause)",
+                    "Leadership\\.(worstCaseFailoverMillis|signalsGivenUp|databaseFingerprint)",
+                    "Leader\\.(instance|hostname|address|since)",
+                    "LeadershipEvent\\.(instance|at)",
+                    "PresentTerm\\.instance",
+                    "DatabaseStatus\\.(state|progress|message|since|attempts|lastError)",
+                    "DatabaseStatus\\.(silentForMillis|postgresql|pools)")));
+
     private IntentionalChanges() {}
 
     static boolean includes(String entry) {
-        return ENTRIES.contains(entry) || PARTIAL_ROLLBACK.matcher(entry).matches();
+        return ENTRIES.contains(entry)
+                || PARTIAL_ROLLBACK.matcher(entry).matches()
+                || FIELDS_FOR_VIEWERS.matcher(entry).matches();
     }
 }

@@ -56,7 +56,7 @@ class KeyRotationTest {
                         "INCUMBENT_ACCESS_AUDIENCE",
                         "incumbent",
                         "INCUMBENT_ACCESS_WORKERS",
-                        "ann")));
+                        "user:ann")));
         port = cluster.scaleAndAwaitLeader(1).httpPort();
     }
 

@@ -30,11 +30,7 @@ class ObserverBrowserTest {
         try (var groups = new ObservedGroups();
                 var processes = ProcessGroup.named("observer-browser").open()) {
             groups.populate();
-            var observer = groups.observe(Map.of(
-                    "INCUMBENT_DISPATCH_AUTHENTICATION",
-                    "bearer",
-                    "INCUMBENT_ACCESS_VIEWERS_FILE",
-                    viewers.toString()));
+            var observer = groups.observe(Map.of("INCUMBENT_ACCESS_VIEWERS_FILE", viewers.toString()));
             var log = directory.resolve("groups.log");
             var browser = processes.start(
                     List.of(

@@ -11,6 +11,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.Startup;
 import io.quarkus.runtime.configuration.ConfigUtils;
 import io.quarkus.security.identity.SecurityIdentity;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import java.util.Optional;
  */
 @ApplicationScoped
 @Startup // Reports an invalid configuration at startup rather than on the first request.
-class AccessRules {
+class AccessRules implements Visibility {
 
     static final Problem UNAUTHENTICATED = Problem.of(
             401,
@@ -42,70 +44,104 @@ class AccessRules {
             "Access to the queue is disabled because authentication is not configured."
                     + " Set incumbent.dispatch.authentication to bearer or none.");
 
+    private static final Problem REMOTE_VIEWERS_DISABLED = Problem.of(
+            403,
+            "closed",
+            "Remote clients need a viewer token, but no tokens are configured. Set incumbent.access.viewers-file"
+                    + " to a file containing one token per line, or connect from localhost.");
+
     private final BearerIdentityProvider identityProvider;
-    private final boolean instancesRequireToken;
+    private final OriginResolver origins;
+    private final boolean bearerEnabled;
+    private final boolean authenticationDisabled;
     private final boolean queueRequiresToken;
     private final Counter rejections;
 
     @Inject
     AccessRules(
-            DispatchConfig config, RunMode runMode, BearerIdentityProvider identityProvider, MeterRegistry registry) {
+            DispatchConfig config,
+            RunMode runMode,
+            BearerIdentityProvider identityProvider,
+            OriginResolver origins,
+            MeterRegistry registry) {
         this(
                 config.authentication(),
                 identityProvider,
+                origins,
                 ConfigUtils.isProfileActive("prod"),
                 registry.counter("incumbent.authentications.refused", "api", "queue"));
         // An observer serves only the status. Unless that requires a token, the configured tokens protect nothing.
-        if (runMode == RunMode.OBSERVE && identityProvider.isConfigured() && !instancesRequireToken) {
+        if (runMode == RunMode.OBSERVE && identityProvider.isConfigured() && authenticationDisabled) {
             Log.of(AccessRules.class)
                     .warn(LogMessage.of("access tokens are configured, but the observer serves all groups without one."
-                            + " To require a token, set incumbent.dispatch.authentication=bearer"));
+                            + " To require a token, remove incumbent.dispatch.authentication=none"));
         }
     }
 
     AccessRules(
             Optional<Authentication> authentication,
             BearerIdentityProvider identityProvider,
+            OriginResolver origins,
             boolean production,
             Counter rejections) {
-        boolean bearerEnabled = authentication.equals(Optional.of(Authentication.BEARER));
         this.identityProvider = identityProvider;
-        this.instancesRequireToken = bearerEnabled;
+        this.origins = origins;
+        this.bearerEnabled = authentication.equals(Optional.of(Authentication.BEARER));
+        this.authenticationDisabled = authentication.equals(Optional.of(Authentication.NONE));
         // If authentication is not set, the queue requires a token in production, and is open in other profiles.
         this.queueRequiresToken = bearerEnabled || (authentication.isEmpty() && production);
         this.rejections = rejections;
     }
 
     /** Returns the role that a permission requires, or empty if it requires no token. */
-    Optional<Role> requiredRole(Permission permission) {
+    Optional<Role> requiredRole(Permission permission, Origin origin) {
+        boolean detailsRequireToken = origin == Origin.REMOTE && !authenticationDisabled;
         return switch (permission) {
             case PUBLIC, SEND_SIGNALS -> Optional.empty();
-            case VIEW_INSTANCES -> instancesRequireToken ? Optional.of(Role.VIEWER) : Optional.empty();
+            case VIEW_DETAILS -> detailsRequireToken ? Optional.of(Role.VIEWER) : Optional.empty();
+            case VIEW_INSTANCES -> detailsRequireToken || bearerEnabled ? Optional.of(Role.VIEWER) : Optional.empty();
             case READ_SIGNALS -> queueRequiresToken ? Optional.of(Role.VIEWER) : Optional.empty();
             case PROCESS_SIGNALS -> queueRequiresToken ? Optional.of(Role.WORKER) : Optional.empty();
             case OPERATE -> Optional.of(Role.OPERATOR);
         };
     }
 
-    boolean isGranted(Permission permission, SecurityIdentity identity) {
-        return requiredRole(permission).map(role -> identity.hasRole(role.id())).orElse(true);
+    boolean isGranted(Permission permission, Origin origin, SecurityIdentity identity) {
+        return requiredRole(permission, origin)
+                .map(role -> identity.hasRole(role.id()))
+                .orElse(true);
+    }
+
+    @Override
+    public boolean showsDetails(HttpServerRequest request) {
+        var required = requiredRole(Permission.VIEW_DETAILS, origins.resolve(request));
+        if (required.isEmpty()) {
+            return true;
+        }
+        // Use the cached signing keys, because the request's own identity could wait for a key reload.
+        var authorization = request.headers().getAll(HttpHeaders.AUTHORIZATION);
+        return !authorization.isEmpty()
+                && identityProvider
+                        .identify(authorization)
+                        .hasRole(required.get().id());
     }
 
     /** Returns the error response for a caller that lacks a permission, or empty if the caller has it. */
-    Optional<Problem> check(Permission permission, SecurityIdentity identity) {
-        return requiredRole(permission)
+    Optional<Problem> check(Permission permission, Origin origin, SecurityIdentity identity) {
+        return requiredRole(permission, origin)
                 .filter(required -> !identity.hasRole(required.id()))
-                .map(required -> rejectionFor(required, identity));
+                .map(required -> rejectionFor(permission, required, identity));
     }
 
-    private Problem rejectionFor(Role required, SecurityIdentity identity) {
-        // These two rejections are caused by the configuration, not the token, so they are not counted as
+    private Problem rejectionFor(Permission permission, Role required, SecurityIdentity identity) {
+        // These rejections are caused by the configuration, not the token, so they are not counted as
         // authentication failures.
         if (required == Role.OPERATOR && !identityProvider.hasOperators()) {
             return OPERATORS_DISABLED;
         }
         if (!identityProvider.isConfigured()) {
-            return QUEUE_DISABLED;
+            boolean needsQueue = permission == Permission.READ_SIGNALS || permission == Permission.PROCESS_SIGNALS;
+            return needsQueue ? QUEUE_DISABLED : REMOTE_VIEWERS_DISABLED;
         }
 
         rejections.increment();

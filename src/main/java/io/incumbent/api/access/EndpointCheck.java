@@ -39,11 +39,13 @@ class EndpointCheck {
     private static final String ENDPOINT_KEY = Endpoint.class.getName();
 
     private final NotFoundHints hints;
+    private final Visibility visibility;
     private final boolean observer;
 
-    EndpointCheck(NotFoundHints hints, RunMode runMode) {
+    EndpointCheck(NotFoundHints hints, Visibility visibility, RunMode runMode) {
         this.observer = runMode == RunMode.OBSERVE;
         this.hints = hints;
+        this.visibility = visibility;
     }
 
     void install(@Observes Router router) {
@@ -78,7 +80,8 @@ class EndpointCheck {
             if (LaunchMode.current() == LaunchMode.DEVELOPMENT) {
                 context.next(); // The path may belong to the Quarkus Dev UI.
             } else {
-                reject(context, hints.notFound(path, endpoints));
+                var allowedHints = visibility.showsDetails(context.request()) ? hints : NotFoundHints.WITHOUT_PORTS;
+                reject(context, allowedHints.notFound(path, endpoints));
             }
             return;
         }

@@ -18,9 +18,11 @@ import jakarta.inject.Singleton;
 class EndpointSecurityPolicy implements HttpSecurityPolicy {
 
     private final AccessRules rules;
+    private final OriginResolver origins;
 
-    EndpointSecurityPolicy(AccessRules rules) {
+    EndpointSecurityPolicy(AccessRules rules, OriginResolver origins) {
         this.rules = rules;
+        this.origins = origins;
     }
 
     @Override
@@ -33,14 +35,15 @@ class EndpointSecurityPolicy implements HttpSecurityPolicy {
         }
 
         var permission = endpoint.get().permission();
-        if (rules.requiredRole(permission).isEmpty()) {
+        var origin = origins.resolve(context.request());
+        if (rules.requiredRole(permission, origin).isEmpty()) {
             return CheckResult.permit(); // The identity is resolved lazily, so this skips token verification.
         }
-        return identity.map(caller -> authorize(permission, caller));
+        return identity.map(caller -> authorize(permission, origin, caller));
     }
 
-    private CheckResult authorize(Permission permission, SecurityIdentity caller) {
-        var problem = rules.check(permission, caller);
+    private CheckResult authorize(Permission permission, Origin origin, SecurityIdentity caller) {
+        var problem = rules.check(permission, origin, caller);
         if (problem.isEmpty()) {
             return CheckResult.PERMIT;
         }

@@ -5,6 +5,7 @@ import static io.incumbent.api.access.Permission.PROCESS_SIGNALS;
 import static io.incumbent.api.access.Permission.PUBLIC;
 import static io.incumbent.api.access.Permission.READ_SIGNALS;
 import static io.incumbent.api.access.Permission.SEND_SIGNALS;
+import static io.incumbent.api.access.Permission.VIEW_DETAILS;
 import static io.incumbent.api.access.Permission.VIEW_INSTANCES;
 import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
@@ -32,7 +33,7 @@ public final class Endpoints {
             new Endpoint(GET, "/follower", PUBLIC),
             new Endpoint(GET, "/leadership", PUBLIC),
             new Endpoint(GET, "/leadership/events", PUBLIC),
-            new Endpoint(GET, "/leadership/history", PUBLIC, HISTORY_PARAMETERS),
+            new Endpoint(GET, "/leadership/history", VIEW_DETAILS, HISTORY_PARAMETERS),
             new Endpoint(GET, "/leadership/terms/{term}", PUBLIC),
             new Endpoint(POST, "/leadership/step-down", OPERATE),
             new Endpoint(POST, "/leadership/transfer", OPERATE),
@@ -42,7 +43,7 @@ public final class Endpoints {
             new Endpoint(GET, "/instances", VIEW_INSTANCES, "stale-after"),
             new Endpoint(POST, "/instances/{id}/cordon", OPERATE),
             new Endpoint(POST, "/instances/{id}/uncordon", OPERATE),
-            new Endpoint(GET, "/coordinator/metrics", PUBLIC),
+            new Endpoint(GET, "/coordinator/metrics", VIEW_DETAILS),
             new Endpoint(GET, "/health/db", PUBLIC),
             new Endpoint(GET, "/access", PUBLIC),
             new Endpoint(GET, "/runbooks", PUBLIC),

@@ -1,9 +1,6 @@
 package io.incumbent.api.access;
 
-import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import io.quarkus.runtime.configuration.ConfigurationException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,8 +10,6 @@ import java.util.Set;
  * the role of that group.
  */
 final class JwtPrincipals {
-
-    private static final Log LOG = Log.of(JwtPrincipals.class);
 
     private static final String USER_PREFIX = "user:";
     private static final String GROUP_PREFIX = "group:";
@@ -34,14 +29,12 @@ final class JwtPrincipals {
     }
 
     /**
-     * Returns the principals that a role's setting lists. For backward compatibility, an entry without a prefix matches
-     * both a subject and a group, and causes a warning.
+     * Returns the principals that a role's setting lists.
      *
-     * @throws ConfigurationException if an entry consists of only a prefix
+     * @throws ConfigurationException if an entry consists of only a prefix, or could name both a subject and a group
      */
     static Set<String> parse(String key, List<String> entries) {
         var principals = new HashSet<String>();
-        var ambiguous = new ArrayList<String>();
         for (var entry : entries) {
             if (entry.equals(USER_PREFIX) || entry.equals(GROUP_PREFIX)) {
                 throw new ConfigurationException(
@@ -53,16 +46,10 @@ final class JwtPrincipals {
             } else if (entry.equals(SERVICE_ACCOUNTS_GROUP) || entry.startsWith(SERVICE_ACCOUNTS_GROUP + ":")) {
                 principals.add(group(entry));
             } else {
-                principals.add(user(entry));
-                principals.add(group(entry));
-                ambiguous.add(entry);
+                throw new ConfigurationException(
+                        "%1$s contains '%2$s', which could be a user or a group. Write user:%2$s or group:%2$s."
+                                .formatted(key, entry));
             }
-        }
-        if (!ambiguous.isEmpty()) {
-            LOG.warn(LogMessage.of("an entry without a prefix grants the role to both the user and the group with that"
-                            + " name. Write user:<subject> or group:<name> instead.")
-                    .with("key", key)
-                    .with("entries", String.join(",", ambiguous)));
         }
         return Set.copyOf(principals);
     }

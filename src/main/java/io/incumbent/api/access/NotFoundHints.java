@@ -12,6 +12,9 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 @Singleton
 final class NotFoundHints {
 
+    /** The hints for callers that may not see addresses. */
+    static final NotFoundHints WITHOUT_PORTS = new NotFoundHints(0, 0);
+
     private final String mainPort;
     private final String managementPort;
 

@@ -10,5 +10,8 @@
  * </ol>
  *
  * <p>Incoming webhooks skip steps 2 and 3, because the intake route verifies the credentials of each source itself.
+ *
+ * <p>Whether a role is required also depends on the {@link Origin} of the request. A public endpoint is never rejected,
+ * so it builds a minimal response, and adds everything else only if {@link Visibility} allows it.
  */
 package io.incumbent.api.access;

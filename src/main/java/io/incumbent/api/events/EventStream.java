@@ -1,5 +1,6 @@
 package io.incumbent.api.events;
 
+import io.incumbent.api.access.Visibility;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -9,7 +10,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** The event stream of one client. All methods except {@link #eventLoop} must be called on its event loop. */
 final class EventStream {
@@ -17,6 +18,8 @@ final class EventStream {
     /** The write queue fits more than a day of events, so a full queue means that the client has stopped reading. */
     private static final int MAX_UNREAD_BYTES = 16 * 1024;
 
+    private final HttpServerRequest request;
+    private final Visibility visibility;
     private final HttpServerResponse response;
     private final Channel channel;
     private final boolean http2;
@@ -25,7 +28,9 @@ final class EventStream {
     private boolean dropped;
 
     /** Creates a stream that resumes after the event with the given sequence number. */
-    EventStream(HttpServerRequest request, Runnable onDropped, long lastSentNumber) {
+    EventStream(HttpServerRequest request, Visibility visibility, Runnable onDropped, long lastSentNumber) {
+        this.request = request;
+        this.visibility = visibility;
         this.onDropped = onDropped;
         this.response = request.response();
         this.channel = ((ConnectionBase) request.connection()).channel();
@@ -38,12 +43,17 @@ final class EventStream {
         return channel.eventLoop();
     }
 
+    /** This is checked for every event, because a token can expire or be revoked while the stream is open. */
+    boolean showsDetails() {
+        return visibility.showsDetails(request);
+    }
+
     /** Sends the events that the client has not received, and ends the stream if this instance has stopped. */
-    void send(List<LeadershipEvent> events, Function<LeadershipEvent, Buffer> encoder) {
+    void send(List<LeadershipEvent> events, BiFunction<LeadershipEvent, Boolean, Buffer> encoder) {
         for (var event : events) {
             if (event.number() > lastSentNumber) {
                 lastSentNumber = event.number();
-                write(encoder.apply(event));
+                write(encoder.apply(event, showsDetails()));
             }
         }
         if (events.getLast().state().role() == PublicRole.STOPPED && !response.ended() && !response.closed()) {

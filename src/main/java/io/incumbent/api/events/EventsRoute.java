@@ -1,5 +1,6 @@
 package io.incumbent.api.events;
 
+import io.incumbent.api.access.Visibility;
 import io.incumbent.api.http.Problem;
 import io.incumbent.election.protocol.Timing;
 import io.micrometer.core.instrument.Counter;
@@ -44,6 +45,7 @@ class EventsRoute {
     private static final int RETRY_SECONDS = 5;
 
     private final LeadershipEvents events;
+    private final Visibility visibility;
     private final Duration keepAliveInterval;
     private final Duration trustEventInterval;
     private final int maxStreams;
@@ -58,18 +60,20 @@ class EventsRoute {
     private final AtomicInteger openStreams = new AtomicInteger();
 
     @Inject
-    EventsRoute(LeadershipEvents events, Timing timing, MeterRegistry registry) {
-        this(events, KEEP_ALIVE_INTERVAL, timing.renewInterval(), MAX_STREAMS, registry);
+    EventsRoute(LeadershipEvents events, Visibility visibility, Timing timing, MeterRegistry registry) {
+        this(events, visibility, KEEP_ALIVE_INTERVAL, timing.renewInterval(), MAX_STREAMS, registry);
     }
 
     /** @param trustEventInterval how often the leader sends its remaining validity period */
     EventsRoute(
             LeadershipEvents events,
+            Visibility visibility,
             Duration keepAliveInterval,
             Duration trustEventInterval,
             int maxStreams,
             MeterRegistry registry) {
         this.events = events;
+        this.visibility = visibility;
         this.keepAliveInterval = keepAliveInterval;
         this.trustEventInterval = trustEventInterval;
         this.maxStreams = maxStreams;
@@ -97,10 +101,12 @@ class EventsRoute {
         }
         var recent = events.refresh();
         var request = context.request();
+        // Missed events are history, so a client that may not see details starts with the current state.
+        Optional<String> lastEventId = visibility.showsDetails(request)
+                ? Optional.ofNullable(request.getHeader("Last-Event-ID"))
+                : Optional.empty();
         var stream = new EventStream(
-                request,
-                droppedStreams::increment,
-                events.resumePosition(Optional.ofNullable(request.getHeader("Last-Event-ID")), recent));
+                request, visibility, droppedStreams::increment, events.resumePosition(lastEventId, recent));
         // Register the stream before reading the events again, so that a concurrent change is either included or sent
         // afterward.
         var loopStreams = streamsByLoop.computeIfAbsent(stream.eventLoop(), _ -> ConcurrentHashMap.newKeySet());
@@ -109,7 +115,8 @@ class EventsRoute {
         long keepAliveTimer =
                 vertx.setPeriodic(keepAliveInterval.toMillis(), _ -> stream.write(Buffer.buffer(KEEP_ALIVE_COMMENT)));
         long trustTimer = vertx.setPeriodic(
-                trustEventInterval.toMillis(), _ -> events.trustEvent().ifPresent(stream::write));
+                trustEventInterval.toMillis(),
+                _ -> events.trustEvent(stream.showsDetails()).ifPresent(stream::write));
         context.addEndHandler(_ -> {
             loopStreams.remove(stream);
             vertx.cancelTimer(keepAliveTimer);

@@ -1,5 +1,6 @@
 package io.incumbent.api.events;
 
+import io.incumbent.api.status.StatusJson;
 import io.incumbent.election.LeadershipState;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -26,16 +27,10 @@ record LeadershipEvent(long number, LeadershipState state, Instant at) {
      *
      * @param asOf when the event is sent
      * @param trustedFor how long the client may act on the event, measured from {@code asOf}
+     * @param detailed whether the client may see details
      */
-    JsonObject toJson(Instant asOf, Duration trustedFor) {
-        return new JsonObject()
-                .put("group", state.group())
-                .put("instance", state.instance())
-                .put("role", state.role())
-                .put("term", state.term())
-                .put("leader", state.leader())
-                .put("at", at)
-                .put("asOf", asOf)
-                .put("trustedForMillis", trustedFor);
+    JsonObject toJson(Instant asOf, Duration trustedFor, boolean detailed) {
+        var json = StatusJson.leadership(state, trustedFor, asOf, detailed);
+        return detailed ? json.put("at", at) : json;
     }
 }

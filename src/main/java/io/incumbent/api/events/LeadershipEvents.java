@@ -97,18 +97,18 @@ class LeadershipEvents {
      * Encodes the event as a server-sent event (WHATWG HTML, section 9.2). The event ID starts with a random process
      * ID, so a client that reconnects to another process does not resume at the wrong event.
      */
-    Buffer encode(LeadershipEvent event) {
-        return Buffer.buffer("id: " + processId + "-" + event.number() + "\n" + encodeData(event));
+    Buffer encode(LeadershipEvent event, boolean detailed) {
+        return Buffer.buffer("id: " + processId + "-" + event.number() + "\n" + encodeData(event, detailed));
     }
 
     /**
      * Returns an event that repeats the current state with a new validity period, or empty if this instance is not the
      * leader. The event has no ID, because it is not a change.
      */
-    Optional<Buffer> trustEvent() {
+    Optional<Buffer> trustEvent(boolean detailed) {
         var latest = recent.getLast();
         return latest.state().term().isPresent()
-                ? Optional.of(Buffer.buffer("event: trust\n" + encodeData(latest)))
+                ? Optional.of(Buffer.buffer("event: trust\n" + encodeData(latest, detailed)))
                 : Optional.empty();
     }
 
@@ -116,7 +116,7 @@ class LeadershipEvents {
      * Encodes the data line of an event. The validity period is computed now, because the event may be sent long after
      * it was observed. The wall clock is read before the state, so that the client never overestimates the expiry time.
      */
-    private String encodeData(LeadershipEvent event) {
+    private String encodeData(LeadershipEvent event, boolean detailed) {
         var asOf = Instant.now();
         var trustedFor = Duration.ZERO;
         if (event.state().term().isPresent()) {
@@ -125,6 +125,6 @@ class LeadershipEvents {
                 trustedFor = current.trustedFor();
             }
         }
-        return "data: " + StatusJson.encode(event.toJson(asOf, trustedFor)) + "\n\n";
+        return "data: " + StatusJson.encode(event.toJson(asOf, trustedFor, detailed)) + "\n\n";
     }
 }

@@ -104,11 +104,7 @@ public class ErrorHandler {
     /** Nothing is logged here, because the pool logs exhaustion and recovery. */
     @ServerExceptionMapper
     public Response mapPoolExhausted(PoolExhaustedException e) {
-        var detail = "The request was not processed: " + e.getMessage()
-                + ". Retry later. If the problem persists, increase incumbent.pool.max-size.";
-        return Problem.of(503, "pool-exhausted", detail)
-                .withRetryAfter(Problem.OVERLOAD_RETRY_SECONDS)
-                .toResponse();
+        return Problem.poolExhausted(String.valueOf(e.getMessage())).toResponse();
     }
 
     @ServerExceptionMapper

@@ -115,6 +115,13 @@ public record Problem(
         return of(503, "overloaded", detail).withRetryAfter(OVERLOAD_RETRY_SECONDS);
     }
 
+    /** Returns the problem for a request that did not get a database connection in time. */
+    public static Problem poolExhausted(String cause) {
+        var detail = "The request was not processed: " + cause
+                + ". Retry later. If the problem persists, increase incumbent.pool.max-size.";
+        return of(503, "pool-exhausted", detail).withRetryAfter(OVERLOAD_RETRY_SECONDS);
+    }
+
     public String toJson() {
         var json = new JsonObject()
                 .put("type", type)

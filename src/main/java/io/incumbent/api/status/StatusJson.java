@@ -31,7 +31,24 @@ public final class StatusJson {
         return Json.encode(toJsonValue(fields));
     }
 
-    /** Describes the work of this instance, if it has any. */
+    /**
+     * Returns the fields that a status and an event have in common.
+     *
+     * @param detailed whether the caller may see details. If not, it gets only what a leadership check needs.
+     */
+    public static JsonObject leadership(LeadershipState state, Duration trustedFor, Instant asOf, boolean detailed) {
+        var json = new JsonObject().put("group", state.group());
+        if (detailed) {
+            json.put("instance", state.instance());
+        }
+        return json.put("role", state.role())
+                .put("term", state.term())
+                .put("trustedForMillis", trustedFor)
+                .put("leader", state.leader().map(leader -> detailed ? leader : JsonObject.of("term", leader.term())))
+                .put("asOf", asOf);
+    }
+
+    /** Describes the work of this instance, if it has any. Anyone may see these fields. */
     public static Optional<JsonObject> work(WorkMonitor work, boolean failingInGroup) {
         return work.state()
                 .map(state -> new JsonObject()

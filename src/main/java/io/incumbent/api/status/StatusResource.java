@@ -1,5 +1,6 @@
 package io.incumbent.api.status;
 
+import io.incumbent.api.access.Visibility;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.WorkMonitor;
@@ -13,10 +14,12 @@ import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.webhook.dispatch.queue.DeadSignals;
 import io.smallrye.common.annotation.NonBlocking;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
@@ -43,6 +46,7 @@ class StatusResource {
     private final DatabaseReadiness database;
     private final PoolStates pools;
     private final MetricsSnapshots snapshots;
+    private final Visibility visibility;
     private final DatabaseLocation databaseLocation;
 
     /** Caches the database fingerprint. It depends on the instance ID, which can change until it is registered. */
@@ -57,6 +61,7 @@ class StatusResource {
             DatabaseReadiness database,
             PoolStates pools,
             MetricsSnapshots snapshots,
+            Visibility visibility,
             Config config) {
         this.leadership = leadership;
         this.health = health;
@@ -66,76 +71,77 @@ class StatusResource {
         this.database = database;
         this.pools = pools;
         this.snapshots = snapshots;
+        this.visibility = visibility;
         this.databaseLocation = DatabaseLocation.of(key -> config.getOptionalValue(key, String.class));
     }
 
     /** Serves health checks and other clients. Browsers get the web UI from {@link DocumentRoutes} instead. */
     @GET
-    public Response root() {
-        return leader();
+    public Response root(@Context HttpServerRequest request) {
+        return leader(request);
     }
 
     @GET
     @Path("leader")
-    public Response leader() {
-        return respond(state -> state.term().isPresent());
+    public Response leader(@Context HttpServerRequest request) {
+        return respond(request, state -> state.term().isPresent());
     }
 
     @GET
     @Path("follower")
-    public Response follower() {
-        return respond(health::isStandby);
+    public Response follower(@Context HttpServerRequest request) {
+        return respond(request, health::isStandby);
     }
 
     @GET
     @Path("leadership")
     @Produces(MediaType.APPLICATION_JSON)
-    public Response leadership() {
-        return respond(_ -> true);
+    public Response leadership(@Context HttpServerRequest request) {
+        return respond(request, _ -> true);
     }
 
     /**
      * Returns the leadership state, with status 200 if it passes {@code isOk} and 503 otherwise. The clock is read
      * before the state, so that {@code asOf + trustedForMillis} is never later than the end of the validity period.
      */
-    private Response respond(Predicate<LeadershipState> isOk) {
+    private Response respond(HttpServerRequest request, Predicate<LeadershipState> isOk) {
+        boolean detailed = visibility.showsDetails(request);
         var asOf = Instant.now();
         var state = leadership.recordAndGetState();
-        var json = new JsonObject()
-                .put("group", state.group())
-                .put("instance", state.instance())
-                .put("role", state.role())
-                .put("term", state.term())
-                .put("trustedForMillis", state.trustedFor())
-                .put("leader", state.leader())
-                .put("revision", state.revision())
+        var json = StatusJson.leadership(state, state.trustedFor(), asOf, detailed)
+                .put("work", StatusJson.work(work, workMeter.isFailing(state.term())));
+        return toResponse(isOk.test(state), detailed ? addDetails(json, state) : json);
+    }
+
+    private JsonObject addDetails(JsonObject json, LeadershipState state) {
+        return json.put("revision", state.revision())
                 .put("waitingFor", state.waitingFor())
                 .put("stores", state.stores())
                 .put("application", state.application())
-                .put("work", StatusJson.work(work, workMeter.isFailing(state.term())))
                 .put("paused", state.pause().isPresent())
                 .put("pause", state.pause())
-                .put("asOf", asOf)
                 .put("worstCaseFailoverMillis", state.worstCaseFailover())
                 .put("signalsGivenUp", deadSignals.summary())
                 .put(
                         "databaseFingerprint",
                         fingerprints.computeIfAbsent(state.instance(), databaseLocation::fingerprint));
-        return toResponse(isOk.test(state), json);
     }
 
     @GET
     @Path("health/db")
-    public Response database() {
+    public Response database(@Context HttpServerRequest request) {
         var status = database.status();
         var unresponsiveFor = health.databaseUnresponsiveFor();
         boolean up = status.ready() && unresponsiveFor.isEmpty();
+        var json = new JsonObject().put("status", up ? "UP" : "DOWN");
+        if (!visibility.showsDetails(request)) {
+            return toResponse(up, json);
+        }
+
         var message = status.ready() && unresponsiveFor.isPresent()
                 ? "No successful response from PostgreSQL for " + DurationText.of(unresponsiveFor.get())
                 : status.publicMessage();
-        var json = new JsonObject()
-                .put("status", up ? "UP" : "DOWN")
-                .put("state", status.state().name())
+        json.put("state", status.state().name())
                 .put("progress", status.progress())
                 .put("message", message)
                 .put("since", status.since().toString())

@@ -1,16 +1,20 @@
 package io.incumbent.api.status;
 
+import io.incumbent.api.access.Visibility;
 import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
 import io.incumbent.election.history.LeadershipQueries;
+import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,25 +38,36 @@ class TermResource {
 
     private final Leadership leadership;
     private final LeadershipQueries leadershipQueries;
+    private final Visibility visibility;
 
-    TermResource(Leadership leadership, LeadershipQueries leadershipQueries) {
+    /** A term that was confirmed to be current, and the instance that holds it. */
+    private record CurrentTerm(String instance, Duration trustedFor) {}
+
+    TermResource(Leadership leadership, LeadershipQueries leadershipQueries, Visibility visibility) {
         this.leadership = leadership;
         this.leadershipQueries = leadershipQueries;
+        this.visibility = visibility;
     }
 
     @GET
-    public String term(@PathParam("term") String text) {
+    public String term(@PathParam("term") String text, @Context HttpServerRequest request) {
         if (!TERM_PATTERN.matcher(text).matches()) {
             throw new ProblemException(Problem.badTerm(text));
         }
         var requested = new Term(Long.parseLong(text));
+        boolean detailed = visibility.showsDetails(request);
         var asOf = Instant.now(); // Read first, so that the response never overstates the validity period.
-        return checkLocally(requested, asOf)
-                .orElseGet(() -> checkInDatabase(requested, asOf))
-                .encode();
+        try {
+            var current = checkLocally(requested).orElseGet(() -> checkInDatabase(requested));
+            var json = toJson(requested, current.trustedFor(), asOf);
+            return (detailed ? json.put("instance", current.instance()) : json).encode();
+        } catch (PoolExhaustedException e) {
+            // The exception's message reports the size of the pool and its load.
+            throw detailed ? e : new ProblemException(Problem.poolExhausted("no database connection was available"));
+        }
     }
 
-    private Optional<JsonObject> checkLocally(Term requested, Instant asOf) {
+    private Optional<CurrentTerm> checkLocally(Term requested) {
         var expected = Optional.of(requested);
         if (!leadership.term().equals(expected)) {
             // recordAndGetState() makes a handover wait for the validity period, so call it only if the term matches.
@@ -60,11 +75,11 @@ class TermResource {
         }
         var state = leadership.recordAndGetState();
         return state.term().equals(expected) // The term may have ended since the first check.
-                ? Optional.of(toJson(requested, state.instance(), state.trustedFor(), asOf))
+                ? Optional.of(new CurrentTerm(state.instance(), state.trustedFor()))
                 : Optional.empty();
     }
 
-    private JsonObject checkInDatabase(Term requested, Instant asOf) {
+    private CurrentTerm checkInDatabase(Term requested) {
         var latest = leadershipQueries
                 .latestTerm()
                 .filter(row -> row.term() >= requested.number())
@@ -82,18 +97,17 @@ class TermResource {
         }
         // Report a validity period of zero. Only the leader can promise a longer period, because only the leader can
         // delay a handover until the period expires.
-        return toJson(requested, latest.instance(), Duration.ZERO, asOf);
+        return new CurrentTerm(latest.instance(), Duration.ZERO);
     }
 
     private static ProblemException termEnded(String detail) {
         return new ProblemException(Problem.of(410, "term-over", detail));
     }
 
-    private JsonObject toJson(Term term, String instance, Duration trustedFor, Instant asOf) {
+    private JsonObject toJson(Term term, Duration trustedFor, Instant asOf) {
         return new JsonObject()
                 .put("group", leadership.state().group())
                 .put("term", term.number())
-                .put("instance", instance)
                 .put("trustedForMillis", trustedFor.toMillis())
                 .put("trustedUntil", asOf.plus(trustedFor).truncatedTo(ChronoUnit.MILLIS));
     }

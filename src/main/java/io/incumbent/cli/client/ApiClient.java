@@ -100,7 +100,8 @@ public final class ApiClient implements ElectionSource {
         return listener.orElseThrow();
     }
 
-    private Listener.Instance requireInstance() {
+    /** Returns the instance as it responds without a token. */
+    public Listener.Instance instance() {
         return switch (listener()) {
             case Listener.Instance instance -> instance;
             case Listener.Unusable(var kind, var reason) ->
@@ -109,14 +110,23 @@ public final class ApiClient implements ElectionSource {
         };
     }
 
-    /** Returns the document of {@code GET /leadership}. */
+    /**
+     * Returns the complete document of {@code GET /leadership}.
+     *
+     * @throws CommandFailure if the instance is remote and does not accept the token
+     */
     public JsonNode leadership() {
-        return requireInstance().leadership();
+        if (instance().hasDetails()) {
+            return instance().leadership();
+        }
+        // GET /leadership ignores an invalid token. This endpoint needs the same permission, and explains a rejection.
+        var _ = get("/coordinator/metrics", Map.of());
+        return get("/leadership", Map.of());
     }
 
     @Override
     public String group() {
-        return requireInstance().group();
+        return instance().group();
     }
 
     @Override
@@ -187,7 +197,7 @@ public final class ApiClient implements ElectionSource {
 
     private HttpResult send(String method, String path, Map<String, String> extraHeaders, String body)
             throws IOException {
-        var _ = requireInstance(); // Throws before the token could reach any other server.
+        var _ = instance(); // Throws before the token could reach any other server.
         var headers = new HashMap<>(extraHeaders);
         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
         if (!body.isEmpty()) {

@@ -79,7 +79,7 @@ public record InspectCommands(Invocation invocation) {
         var views = new ArrayList<View>();
         for (var client : clients) {
             switch (client.listener()) {
-                case Listener.Instance(var leadership) -> views.add(new View(leadership, fetchModel(client)));
+                case Listener.Instance _ -> views.add(new View(client.leadership(), fetchModel(client)));
                 case Listener.Unusable(var kind, var reason)
                 when kind == Listener.Kind.OTHER_GROUP -> throw new CommandFailure(ExitCode.FAILURE, reason);
                 case Listener.Unusable unusable -> invocation.warn(unusable.reason());

@@ -102,7 +102,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         }
         var before = invocation.option(Options.RECEIVED_BEFORE, Instant.class);
         // Use the instance's clock, because this host's clock may be far from the database's.
-        var now = Instant.parse(api.leadership().path("asOf").asText());
+        var now = Instant.parse(api.instance().leadership().path("asOf").asText());
         var cutoff = before.filter(now::isAfter).orElse(now);
         return filter().put("receivedBefore", cutoff.toString());
     }

@@ -11,6 +11,11 @@ public sealed interface Listener {
     /** An instance and its response. Only an instance of the expected group may receive a token. */
     record Instance(JsonNode leadership) implements Listener {
 
+        /** Returns false if the instance withheld its details, as it does from a remote caller without a token. */
+        public boolean hasDetails() {
+            return leadership.has("instance");
+        }
+
         public String id() {
             return leadership.path("instance").asText();
         }

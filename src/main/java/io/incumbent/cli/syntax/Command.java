@@ -44,7 +44,7 @@ public enum Command {
 
             """ + Command.DATABASE_FALLBACK, """
             incumbent status
-            incumbent status --url web-1:8080 --url web-2:8080"""),
+            incumbent status --url web-1:8080 --url web-2:8080 --token-file viewer.txt"""),
     INSTANCES(Group.INSPECT, "List the instances and whether each can take over.", Command.DATABASE_FALLBACK, """
             incumbent instances
             incumbent instances -o json"""),

@@ -49,10 +49,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessRulesTest {
 
     private static final String TOKEN = "old-token-of-24-characters";
+
+    private static final OriginResolver ORIGINS = new OriginResolver("0.0.0.0");
 
     private static RsaJsonWebKey firstTemplate;
     private static RsaJsonWebKey secondTemplate;
@@ -69,15 +73,15 @@ class AccessRulesTest {
                 "incumbent.access.viewers-file",
                 Files.writeString(directory.resolve("v"), TOKEN).toString());
         var tokens = configure(Optional.empty(), List.of(), viewers).identities();
-        var open = TestConfig.of(DispatchConfig.class, Map.of());
-        var bearer = TestConfig.of(DispatchConfig.class, Map.of("incumbent.dispatch.authentication", "bearer"));
+        var open = TestConfig.of(DispatchConfig.class, Map.of("incumbent.dispatch.authentication", "none"));
+        var unset = TestConfig.of(DispatchConfig.class, Map.of());
         try (var log = new LogCapture(AccessRules.class)) {
-            var _ = new AccessRules(bearer, RunMode.OBSERVE, tokens, new SimpleMeterRegistry());
-            var _ = new AccessRules(open, RunMode.RUN, tokens, new SimpleMeterRegistry());
+            var _ = new AccessRules(unset, RunMode.OBSERVE, tokens, ORIGINS, new SimpleMeterRegistry());
+            var _ = new AccessRules(open, RunMode.RUN, tokens, ORIGINS, new SimpleMeterRegistry());
             assertThat(log.lines()).isEmpty();
 
-            var _ = new AccessRules(open, RunMode.OBSERVE, tokens, new SimpleMeterRegistry());
-            assertThat(log.lines()).singleElement().asString().contains("WARN", "dispatch.authentication=bearer");
+            var _ = new AccessRules(open, RunMode.OBSERVE, tokens, ORIGINS, new SimpleMeterRegistry());
+            assertThat(log.lines()).singleElement().asString().contains("WARN", "dispatch.authentication=none");
         }
     }
 
@@ -88,12 +92,44 @@ class AccessRulesTest {
         assertThat(problem.orElseThrow().status()).isEqualTo(403);
         assertThat(problem.orElseThrow().detail()).contains("incumbent.dispatch.authentication");
         assertThat(configure(Optional.empty(), List.of(), true).check(VIEW_INSTANCES, List.of()))
-                .as("a new installation lists its instances without a token")
+                .as("a new installation lists its instances to local callers without a token")
                 .isEmpty();
         assertThat(configure(Optional.empty(), List.of(), false).check(PROCESS_SIGNALS, List.of()))
                 .isEmpty();
         assertThat(configure(Optional.of(Authentication.NONE), List.of(), true).check(PROCESS_SIGNALS, List.of()))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ",       VIEW_DETAILS,   true,  false",
+        ",       VIEW_INSTANCES, true,  false",
+        "BEARER, VIEW_DETAILS,   true,  false",
+        "BEARER, VIEW_INSTANCES, false, false",
+        "NONE,   VIEW_DETAILS,   true,  true",
+        "NONE,   VIEW_INSTANCES, true,  true"
+    })
+    void grantsViewWithoutTokenByOrigin(
+            @Nullable Authentication authentication, Permission permission, boolean local, boolean remote) {
+        var tokens = authentication == Authentication.BEARER ? List.of(TOKEN) : List.<String>of();
+        var access = configure(Optional.ofNullable(authentication), tokens, true);
+        var anonymous = access.identities().identify(List.of());
+
+        assertThat(access.rules().isGranted(permission, Origin.LOCAL, anonymous))
+                .isEqualTo(local);
+        assertThat(access.rules().isGranted(permission, Origin.REMOTE, anonymous))
+                .isEqualTo(remote);
+    }
+
+    @Test
+    void tellsRemoteCallerHowToConfigureViewerToken() {
+        var access = configure(Optional.empty(), List.of(), true);
+
+        var problem = access.rules()
+                .check(VIEW_INSTANCES, Origin.REMOTE, access.identities().identify(List.of()));
+
+        assertThat(problem.orElseThrow().status()).isEqualTo(403);
+        assertThat(problem.orElseThrow().detail()).contains("incumbent.access.viewers-file");
     }
 
     @Test
@@ -307,7 +343,7 @@ class AccessRulesTest {
                             "incumbent.access.ca", ca.toString(),
                             "incumbent.access.issuer", "https://issuer",
                             "incumbent.access.audience", "incumbent",
-                            "incumbent.access.viewers", "everybody"));
+                            "incumbent.access.viewers", "group:everybody"));
             log.awaitLine("incumbent.access.ca");
 
             Files.writeString(ca, Files.readString(CertificateFiles.file("here.crt")));
@@ -328,7 +364,7 @@ class AccessRulesTest {
                         "incumbent.access.keys", location,
                         "incumbent.access.issuer", "https://issuer",
                         "incumbent.access.audience", "incumbent",
-                        "incumbent.access.viewers", "everybody",
+                        "incumbent.access.viewers", "group:everybody",
                         "incumbent.access.operators", "system:serviceaccount:ops:deployer"));
     }
 
@@ -380,20 +416,21 @@ class AccessRulesTest {
                 TestConfig.of(AccessConfig.class, settings),
                 new SigningKeys());
         var rejections = new SimpleMeterRegistry().counter("rejections");
-        return new Access(identities, new AccessRules(authentication, identities, production, rejections));
+        return new Access(identities, new AccessRules(authentication, identities, ORIGINS, production, rejections));
     }
 
     /** Authenticates a caller and applies the rules, as Quarkus does for a request. */
     private record Access(BearerIdentityProvider identities, AccessRules rules) {
 
         Optional<Problem> check(Permission permission, List<String> authorization) {
-            return rules.check(permission, authenticate(authorization));
+            return rules.check(permission, Origin.LOCAL, authenticate(authorization));
         }
 
         List<Permission> permissions(String token) {
             var identity = authenticate(List.of("Bearer " + token));
             return Stream.of(VIEW_INSTANCES, READ_SIGNALS, PROCESS_SIGNALS, OPERATE)
-                    .filter(permission -> rules.check(permission, identity).isEmpty())
+                    .filter(permission ->
+                            rules.check(permission, Origin.REMOTE, identity).isEmpty())
                     .toList();
         }
 

@@ -25,7 +25,7 @@ class EndpointCheckTest {
     @BeforeEach
     void start() {
         server = new RouteServer((_, router) -> {
-            new EndpointCheck(HINTS, RunMode.SERVE).install(router);
+            new EndpointCheck(HINTS, _ -> true, RunMode.SERVE).install(router);
             router.route().handler(context -> context.end());
         });
     }

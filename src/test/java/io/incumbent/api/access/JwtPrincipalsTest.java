@@ -3,9 +3,8 @@ package io.incumbent.api.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.platform.logging.LogCapture;
+import io.quarkus.runtime.configuration.ConfigurationException;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,17 +23,12 @@ class JwtPrincipalsTest {
         assertThat(JwtPrincipals.parse("key", List.of(entry))).containsExactly(principal);
     }
 
-    @Test
-    void entryWithoutPrefixMatchesBothAndLogsWarning() {
-        try (var log = new LogCapture(JwtPrincipals.class)) {
-            assertThat(JwtPrincipals.parse("key", List.of("on-call", "user:alice")))
-                    .containsExactlyInAnyOrder("user:on-call", "group:on-call", "user:alice");
-
-            assertThat(log.lines())
-                    .anySatisfy(line -> assertThat(line)
-                            .contains("entries=on-call", "group:<name>")
-                            .doesNotContain("alice"));
-        }
+    @ParameterizedTest
+    @ValueSource(strings = {"on-call", "system:masters", "system:serviceaccounts-ops", "User:alice"})
+    void rejectsEntryThatCouldBeUserOrGroup(String entry) {
+        assertThatThrownBy(() -> JwtPrincipals.parse("incumbent.access.operators", List.of("user:alice", entry)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll("incumbent.access.operators", "user:" + entry, "group:" + entry);
     }
 
     @ParameterizedTest

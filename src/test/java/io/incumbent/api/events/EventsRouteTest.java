@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,7 @@ class EventsRouteTest {
             return super.recordAndGetState();
         }
     };
+    private volatile boolean showsDetails = true;
     private RouteServer server;
     private URI uri;
 
@@ -48,8 +50,9 @@ class EventsRouteTest {
                 return super.resumePosition(lastEventId, events);
             }
         };
-        server = new RouteServer((_, router) ->
-                new EventsRoute(events, INTERVAL, INTERVAL, 2, new SimpleMeterRegistry()).install(router));
+        server = new RouteServer((_, router) -> new EventsRoute(
+                        events, _ -> showsDetails, INTERVAL, INTERVAL, 2, new SimpleMeterRegistry())
+                .install(router));
         uri = server.uri();
     }
 
@@ -91,6 +94,38 @@ class EventsRouteTest {
             assertThat(recordedStateCount)
                     .as("each report was recorded before it was sent")
                     .hasValueGreaterThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    void stopsSendingDetailsWhenTokenIsRevoked() throws Exception {
+        leadership.becomeLeader(9);
+        try (var client = new EventClient(uri)) {
+            assertThat(client.nextEvent("trust").data().fieldNames()).contains("instance");
+
+            showsDetails = false;
+
+            var event = Awaitility.await()
+                    .pollInSameThread()
+                    .until(() -> client.nextEvent("trust").data(), data -> !data.containsKey("instance"));
+            assertThat(event.fieldNames())
+                    .containsExactlyInAnyOrder("group", "role", "term", "trustedForMillis", "asOf", "leader");
+            assertThat(event.getJsonObject("leader").fieldNames()).containsExactly("term");
+        }
+    }
+
+    @Test
+    void replaysNoEventsToClientThatMayNotSeeDetails() throws Exception {
+        onConnect = () -> leadership.becomeLeader(9);
+        String fromStart;
+        try (var client = new EventClient(uri)) {
+            fromStart = "Last-Event-ID: " + client.nextEvent().id().replaceFirst("-.*", "-0");
+        }
+
+        showsDetails = false;
+
+        try (var anonymous = new EventClient(uri, fromStart)) {
+            assertThat(anonymous.nextEvent().role()).isEqualTo("leader");
         }
     }
 

@@ -64,7 +64,7 @@ class LeadershipEventsTest {
             assertThat(first.data().getJsonObject("leader").getString("instance"))
                     .isEqualTo("web-1-77aa01fe");
             assertThat(first.data().fieldNames())
-                    .containsExactly("group", "instance", "role", "term", "leader", "at", "asOf", "trustedForMillis");
+                    .containsExactly("group", "instance", "role", "term", "trustedForMillis", "leader", "asOf", "at");
             var second = client.nextEvent();
             assertThat(second.role()).isEqualTo("candidate");
             assertThat(second.data().getValue("leader")).isNull();

@@ -56,7 +56,9 @@ class OpenApiTest {
             var operation = (JsonObject) method.getValue();
             var statuses = operation.getJsonObject("responses").fieldNames();
             assertThat(statuses).as(method + " " + path).contains("200", "400", "405", "431", "500", "default");
-            if (operation.containsKey("security")) {
+            var security = operation.getJsonArray("security", new JsonArray());
+            boolean tokenIsOptional = security.isEmpty() || security.contains(new JsonObject());
+            if (!tokenIsOptional) {
                 assertThat(statuses).as(method + " " + path).contains("401", "503");
             }
             if (method.getKey().equals("post")) {

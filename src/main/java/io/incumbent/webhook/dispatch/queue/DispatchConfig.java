@@ -52,8 +52,9 @@ public interface DispatchConfig {
 
     /**
      * How clients that read, claim, or retry signals are authenticated: {@code bearer} or {@code none}. With
-     * {@code bearer}, {@code GET /status} and {@code GET /instances} need a token too. If unset, the {@code prod}
-     * profile requires a token from {@code incumbent.access.*}, and other profiles require no token.
+     * {@code bearer}, {@code GET /status} and {@code GET /instances} need a token even from localhost. With
+     * {@code none}, every client is a viewer and a worker. If unset, the {@code prod} profile requires a token from
+     * {@code incumbent.access.*} for signals, and other profiles do not.
      */
     Optional<Authentication> authentication();
 
