@@ -151,6 +151,7 @@ class ArchitectureTest {
                         "Exchange.java",
                         "Exchanges.java",
                         "ClientConnections.java",
+                        "HostAddresses.java",
                         "HttpChannel.java",
                         "Upstreams.java",
                         "OpenConnection.java",

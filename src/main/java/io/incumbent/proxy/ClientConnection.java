@@ -5,8 +5,10 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseEncoder;
+import java.net.BindException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ final class ClientConnection {
     private final Upstreams upstreams;
     private final ProxyMemory memory;
     private final HttpChannel channel;
-    private final String address;
+    private final Peer peer;
 
     private @Nullable Exchange exchange;
     private @Nullable Upstream upstream;
@@ -43,12 +45,14 @@ final class ClientConnection {
             ClientConnections connections,
             Upstreams upstreams,
             ProxyMemory memory,
+            HostAddresses hostAddresses,
             Exchanges exchanges) {
         this.connections = connections;
         this.exchanges = exchanges;
         this.upstreams = upstreams;
         this.memory = memory;
-        this.address = socket.remoteAddress().getAddress().getHostAddress();
+        this.peer = new Peer(
+                socket.remoteAddress().getAddress(), socket.localAddress().getAddress(), hostAddresses);
         this.channel = new HttpChannel(socket, new HttpResponseEncoder(), memory, this::advance);
         channel.buffers().expectInput(activeAt);
     }
@@ -111,7 +115,7 @@ final class ClientConnection {
             part = channel.reader().next(); // Skips the rest of a request that got an early response.
         }
         if (part instanceof HttpRequest head) {
-            var request = new ProxiedRequest(head, channel.reader().lastHeadBytes(), address);
+            var request = new ProxiedRequest(head, channel.reader().lastHeadBytes(), peer);
             channel.buffers().expectInput(System.nanoTime());
             exchange = new Exchange(request, this, exchanges);
             needsStep = true;
@@ -153,15 +157,16 @@ final class ClientConnection {
     }
 
     /** Returns a connection to the next hop, which may not be established yet. */
-    Upstream connect(Route route, boolean webSocket) throws UnknownHostException {
+    Upstream connect(Route route, ProxiedRequest request) throws UnknownHostException, BindException {
         long now = System.nanoTime();
         Consumer<SocketBuffers.Usage> sizeBuffers =
-                webSocket ? it -> it.expectWebSocket(now) : it -> it.expectInput(now);
-        if (upstream != null && upstream.tryReuse(route, now)) {
+                request.isWebSocket() ? it -> it.expectWebSocket(now) : it -> it.expectInput(now);
+        if (upstream != null && upstream.tryReuse(route, request.isRemote(), now)) {
             sizeBuffers.accept(upstream.channel().buffers());
         } else {
             closeUpstream();
-            upstream = upstreams.open(route, sizeBuffers, this::advance);
+            var remotePeer = request.isRemote() ? Optional.of(peer) : Optional.<Peer>empty();
+            upstream = upstreams.open(route, remotePeer, sizeBuffers, this::advance);
         }
         return upstream;
     }

@@ -37,6 +37,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     /** How long a Service or load balancer may keep sending new connections to a former leader. */
     private static final Duration REROUTING_TIME = Duration.ofSeconds(10);
 
+    private final HostAddresses hostAddresses = new HostAddresses();
     private final Channel listener = new NioServerSocketChannel();
     private final Set<ClientConnection> open = new HashSet<>();
     private final EventLoop loop;
@@ -71,7 +72,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
         acceptedAt = System.nanoTime();
         var _ = loop.register(socket);
         try {
-            open.add(new ClientConnection(socket, this, upstreams, memory, exchanges));
+            open.add(new ClientConnection(socket, this, upstreams, memory, hostAddresses, exchanges));
         } catch (ChannelException _) { // Some systems reject options for a socket that has already been reset.
             var _ = socket.close();
         }

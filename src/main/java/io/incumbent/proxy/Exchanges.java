@@ -6,6 +6,7 @@ import io.incumbent.platform.time.Deadline;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -135,8 +136,7 @@ final class Exchanges {
 
     private void connect(Exchange exchange, Route route) {
         try {
-            var upstream =
-                    exchange.connection().connect(route, exchange.request().isWebSocket());
+            var upstream = exchange.connection().connect(route, exchange.request());
             var _ = upstream.connected().addListener(result -> {
                 if (exchange.isAnswered()) {
                     return;
@@ -147,6 +147,10 @@ final class Exchanges {
                     onConnectFailed(exchange, route, result.cause());
                 }
             });
+        } catch (BindException e) { // Waiting would not help, and a backoff would also delay local clients.
+            var rejection =
+                    route instanceof Route.Local ? Rejection.APPLICATION_UNREACHABLE : Rejection.LEADER_UNREACHABLE;
+            exchange.fail(rejection, Causes.message(e));
         } catch (UnknownHostException | ChannelException e) {
             onConnectFailed(exchange, route, e);
         }

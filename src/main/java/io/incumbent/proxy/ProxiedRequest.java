@@ -1,5 +1,7 @@
 package io.incumbent.proxy;
 
+import static io.incumbent.proxy.ForwardingHeaders.FORWARDED_FOR;
+
 import io.incumbent.platform.config.InstanceIdentity;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -10,7 +12,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +30,11 @@ final class ProxiedRequest {
     /** A flag in {@link Headers#FORWARDED}: the wait queue of the sending proxy is at least half full. */
     private static final String HALF_FULL_FLAG = "half-full;";
 
-    private static final AsciiString FORWARDED_FOR = AsciiString.cached("X-Forwarded-For");
-
-    /** Matches the proxy's headers with any separator, because CGI, WSGI and PHP treat all punctuation alike. */
-    private static final Pattern RESERVED = Pattern.compile("(?i)incumbent.(term|proxy|forwarded)");
+    /**
+     * Matches Incumbent's headers with any separator, because CGI, WSGI and PHP treat all punctuation alike. They are
+     * removed for local clients too, because a tunnel or a service mesh makes every client look local.
+     */
+    private static final Pattern RESERVED = Pattern.compile("(?i)incumbent[\\W_].*");
 
     private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}");
     private static final Pattern HOST = Pattern.compile("[^\\s/\\\\?#@]*");
@@ -43,6 +45,7 @@ final class ProxiedRequest {
     private final HttpRequest head;
     private final @Nullable Rejection defect;
     private final @Nullable String forwarded; // The Incumbent-Forwarded header, or null if a client sent the request.
+    private final boolean remote;
     private final boolean http10;
     private final boolean keepAlive;
     private final boolean expectsContinue;
@@ -51,13 +54,15 @@ final class ProxiedRequest {
     private List<String> proxies; // The instances that have already passed the request to their application.
     private long memoryBytes; // The memory that the head occupies.
 
-    ProxiedRequest(HttpRequest head, long memoryBytes, String clientAddress) {
+    ProxiedRequest(HttpRequest head, long memoryBytes, Peer peer) {
         var headers = head.headers();
         this.head = head;
         this.memoryBytes = memoryBytes;
         this.defect = defectOf(head);
         this.forwarded = headers.get(Headers.FORWARDED);
         this.proxies = headers.getAll(Headers.PROXY);
+        this.remote = !peer.address().isLoopbackAddress()
+                || ForwardingHeaders.indicateRemoteClient(headers, /* fromStandby= */ forwarded != null);
         this.http10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
         this.keepAlive = defect == null && HttpUtil.isKeepAlive(head);
         boolean chunked = headers.contains(HttpHeaderNames.TRANSFER_ENCODING);
@@ -70,7 +75,7 @@ final class ProxiedRequest {
                 && head.method().equals(HttpMethod.GET)
                 && maxBodyBytes == 0;
         if (defect == null) {
-            rewrite(clientAddress, chunked);
+            rewrite(peer, chunked);
         }
     }
 
@@ -97,15 +102,18 @@ final class ProxiedRequest {
         return valid ? null : Rejection.INVALID_HOST;
     }
 
-    private void rewrite(String clientAddress, boolean chunked) {
+    private void rewrite(Peer peer, boolean chunked) {
         var headers = head.headers();
         var clients = new ArrayList<>(headers.getAll(FORWARDED_FOR));
         Headers.removeHopByHop(headers);
         removeReservedHeaders(headers);
         // Only the first proxy adds an address, so the application sees one hop even if the request was forwarded.
-        if (forwarded == null) {
-            clients.add(clientAddress);
-            headers.set(FORWARDED_FOR, String.join(", ", clients));
+        if (forwarded == null || clients.isEmpty()) {
+            clients.add(peer.address().getHostAddress());
+        }
+        headers.set(FORWARDED_FOR, String.join(", ", clients));
+        if (remote) {
+            memoryBytes += ForwardingHeaders.replaceLoopback(headers, peer);
         }
         if (chunked) {
             headers.set("Transfer-Encoding", "chunked"); // Some servers are case-sensitive.
@@ -195,6 +203,11 @@ final class ProxiedRequest {
 
     boolean isForwarded() {
         return forwarded != null;
+    }
+
+    /** Returns whether the client may be on another host, so that it must not look like localhost to the next hop. */
+    boolean isRemote() {
+        return remote;
     }
 
     boolean isFromHalfFullQueue() {

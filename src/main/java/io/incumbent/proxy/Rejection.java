@@ -12,7 +12,7 @@ enum Rejection {
     NO_LEADER(503, "this instance found no leader with a proxy in time"),
     LEADER_UNREACHABLE(503, "the leader's proxy did not accept the request in time"),
     NOT_ACTIVE(503, "the leader's application did not become active in time"),
-    APPLICATION_UNREACHABLE(503, "the leader's application did not accept a connection in time"),
+    APPLICATION_UNREACHABLE(503, "no connection to the leader's application could be opened"),
     OVERLOADED(503, "too many requests are waiting or in progress"),
     HALF_CLOSED(503, "the client closed its side of the connection while the request was waiting"),
     NO_RESPONSE(502, "the application did not respond, but it may have processed the request"),

@@ -2,9 +2,11 @@ package io.incumbent.proxy;
 
 import io.incumbent.platform.time.Deadline;
 import io.netty.channel.EventLoop;
+import java.net.BindException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -34,14 +36,21 @@ final class Upstreams {
         this.memory = memory;
     }
 
-    Upstream open(Route route, Consumer<SocketBuffers.Usage> sizeBuffers, Runnable onChange)
-            throws UnknownHostException {
+    Upstream open(Route route, Optional<Peer> remotePeer, Consumer<SocketBuffers.Usage> sizeBuffers, Runnable onChange)
+            throws UnknownHostException, BindException {
         if (route instanceof Route.Local && !idle.isEmpty()) {
             var oldest = idle.removeFirst();
             var _ = loop.schedule(() -> closeUnlessReused(oldest), IDLE_CLOSE_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
         return new Upstream(
-                route, loop, memory, idle, () -> allowOrderlyClose(System.nanoTime()), sizeBuffers, onChange);
+                route,
+                remotePeer,
+                loop,
+                memory,
+                idle,
+                () -> allowOrderlyClose(System.nanoTime()),
+                sizeBuffers,
+                onChange);
     }
 
     boolean allowOrderlyClose(long now) {

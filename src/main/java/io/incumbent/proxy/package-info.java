@@ -20,6 +20,10 @@
  * application or <em>returns</em> it with HTTP 421, in which case the sender looks for the leader again. The sender
  * holds back the body until the leader has responded with HTTP 100, so it never needs a copy of the body.
  *
+ * <p>A remote client never looks like localhost. The {@code Upstream} of its request is bound to one of the {@code
+ * HostAddresses}, and {@code ForwardingHeaders} replaces loopback addresses. Each hop decides this from its own {@code
+ * Peer} and the headers, so a client gains nothing by posing as a standby.
+ *
  * <p>The proxy makes no decision about leadership. It checks the term immediately before it sends a request, and only
  * fencing protects against a pause after that check.
  *

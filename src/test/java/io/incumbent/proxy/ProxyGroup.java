@@ -42,6 +42,7 @@ final class ProxyGroup implements AfterEachCallback {
     Limits limits = new Limits(100, 1_000_000, OptionalLong.of(128L << 20));
     Duration waitTimeout = Duration.ofMinutes(10);
     Duration stopTimeout = Duration.ofMinutes(10);
+    String applicationHost = HOST;
     volatile boolean databaseDown;
     final AtomicInteger lookups = new AtomicInteger();
 
@@ -58,13 +59,14 @@ final class ProxyGroup implements AfterEachCallback {
         final MeterRegistry metrics = new SimpleMeterRegistry();
         final int port = Ports.free();
         final int applicationPort = Ports.free();
-        private final InstanceIdentity identity = new InstanceIdentity("shop", "web-" + port, "web", "test");
+        final InstanceIdentity identity = new InstanceIdentity("shop", "web-" + port, "web", "test");
         private final Queue<Socket> accepted = new ConcurrentLinkedQueue<>();
         private @Nullable Acceptor application;
 
         private Replica() {
             var address = new ServerAddress(HOST, port);
-            var settings = new ProxySettings(address, new ServerAddress(HOST, applicationPort), address, waitTimeout);
+            var settings = new ProxySettings(
+                    address, new ServerAddress(applicationHost, applicationPort), address, waitTimeout);
             proxy = new ProxyServer(
                     settings,
                     limits,
@@ -95,10 +97,15 @@ final class ProxyGroup implements AfterEachCallback {
             return track(new Socket(InetAddress.ofLiteral(HOST), port)).send(text);
         }
 
+        Wire requestFrom(InetAddress source, String text) throws IOException {
+            return track(new Socket(InetAddress.ofLiteral(HOST), port, source, 0))
+                    .send(text);
+        }
+
         void openApplicationPort() throws IOException {
             if (application == null) {
-                application =
-                        new Acceptor(new ServerSocket(applicationPort, 0, InetAddress.ofLiteral(HOST)), accepted::add);
+                application = new Acceptor(
+                        new ServerSocket(applicationPort, 0, InetAddress.ofLiteral(applicationHost)), accepted::add);
                 resources.add(application);
             }
         }

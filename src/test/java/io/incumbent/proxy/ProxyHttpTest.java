@@ -35,14 +35,13 @@ class ProxyHttpTest {
                 Connection: Incumbent-Term, X-Hop
                 X-Hop: 1
                 Upgrade: h2c
-                X-Forwarded-For: 192.0.2.1
 
                 """);
 
         assertThat(leader.accept().readHead().strip().lines().filter(line -> !line.startsWith("Incumbent-Proxy")))
                 .containsExactlyInAnyOrder(
                         "GET /q/health/../a%2Fb?c={d|e} HTTP/1.1",
-                        "Host: shop.example", "X-Forwarded-For: 192.0.2.1, 127.0.0.1", "Incumbent-Term: 7");
+                        "Host: shop.example", "X-Forwarded-For: 127.0.0.1", "Incumbent-Term: 7");
     }
 
     @Test

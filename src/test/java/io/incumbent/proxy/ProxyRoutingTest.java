@@ -132,7 +132,7 @@ class ProxyRoutingTest {
         assertThat(replica.request(POST).readAll()).startsWith("HTTP/1.1 503").contains("Retry-After: 1", "no leader");
 
         replica.elect(7);
-        assertThat(replica.request(POST).readAll()).contains("did not accept a connection");
+        assertThat(replica.request(POST).readAll()).contains("no connection to the leader's application");
 
         replica.active = false;
         assertThat(replica.request(POST).readAll()).contains("did not become active");
