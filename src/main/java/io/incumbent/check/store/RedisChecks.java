@@ -115,7 +115,7 @@ final class RedisChecks implements Check {
                 ? Result.warning(
                         name,
                         "TLS is in use, but the certificate or the host name is not verified.",
-                        "Set incumbent.redis.verify-hostname=true, and replace any trust-all setting with"
+                        "Remove incumbent.redis.verify-hostname=false, and replace any trust-all setting with"
                                 + " incumbent.redis.ca.")
                 : Result.warning(
                         name,

@@ -59,8 +59,8 @@ public interface RedisConfig {
     Optional<Path> key();
 
     /**
-     * Whether the certificate of a {@code rediss://} server must match its host name. Defaults to {@code true} if a CA
-     * or client certificate file is set, and otherwise to the Quarkus setting, which is off by default.
+     * Whether the certificate of a {@code rediss://} server must match its host name. Defaults to {@code true}. With
+     * {@code false}, any server that has a certificate from a trusted CA can pose as Redis and obtain the password.
      */
     Optional<Boolean> verifyHostname();
 }

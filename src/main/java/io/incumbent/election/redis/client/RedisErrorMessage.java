@@ -23,8 +23,10 @@ public class RedisErrorMessage implements FailureMessage {
 
     static final String PASSWORD_FILE = "incumbent.redis.password-file";
 
-    private static final String ANNOUNCED_ADDRESS_ADVICE = "If Sentinel or Redis Cluster announces this address,"
-            + " configure it to announce host names, or set incumbent.redis.verify-hostname=false.";
+    private static final String ANNOUNCED_ADDRESS_ADVICE = "If Sentinel or Redis Cluster announces IP addresses, make"
+            + " it announce host names (Sentinel: resolve-hostnames and announce-hostnames; cluster:"
+            + " cluster-announce-hostname and cluster-preferred-endpoint-type), or set"
+            + " incumbent.redis.verify-hostname=false.";
 
     /** The value of {@code incumbent.redis.hosts} if it is not set. */
     private static final String DEFAULT_HOSTS = "redis://127.0.0.1:6379";

@@ -44,7 +44,7 @@ final class RedisTls {
             if (!files.paths().isEmpty()) {
                 requireNoConflict(client, named);
                 new ReloadingTls(files).live().applyTo(options);
-                options.setTrustAll(false).setHostnameVerificationAlgorithm("HTTPS");
+                options.setTrustAll(false);
             } else if (named.orElse(null) instanceof VertxCertificateHolder holder) {
                 rejectNumberedKeyVariables(holder);
                 new RegistryTls(holder, vertx).applyTo(options);
@@ -56,12 +56,12 @@ final class RedisTls {
         } catch (IOException e) {
             throw new ConfigurationException(e.getMessage(), e);
         }
-        config.verifyHostname().ifPresent(verify -> options.setHostnameVerificationAlgorithm(verify ? "HTTPS" : ""));
-        if (options.getHostnameVerificationAlgorithm() == null) {
-            options.setHostnameVerificationAlgorithm("HTTPS"); // Vert.x would otherwise reject every connection.
-        }
+        // This replaces the algorithm from Quarkus, whose default is none. A name in an unverified certificate proves
+        // nothing, so trust-all needs no second setting.
+        boolean verifyHostname = config.verifyHostname().orElse(!options.isTrustAll());
+        options.setHostnameVerificationAlgorithm(verifyHostname ? "HTTPS" : "");
         warnings.checkAddresses();
-        warnings.checkVerification(options, hasQuarkusCa);
+        warnings.checkTrustAll(options);
         if (config.ca().isEmpty() && !hasQuarkusCa) {
             warnings.checkUnusedCas(ConfigProvider.getConfig().getPropertyNames());
         }

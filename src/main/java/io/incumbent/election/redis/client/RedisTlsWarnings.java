@@ -69,21 +69,12 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
         }
     }
 
-    /** Warns if the final options accept any certificate, or one for any host from a public CA. */
-    void checkVerification(NetClientOptions options, boolean hasQuarkusCa) {
-        if (!usesTls()) {
-            return;
-        }
-        boolean verifiesHost = !options.getHostnameVerificationAlgorithm().isEmpty();
-        if (options.isTrustAll()) {
+    /** Warns if the final options accept any certificate. */
+    void checkTrustAll(NetClientOptions options) {
+        if (usesTls() && options.isTrustAll()) {
             LOG.warn("a trust-all setting in quarkus.redis.tls or quarkus.tls accepts any Redis certificate"
-                    + (verifiesHost
-                            ? ", despite incumbent.redis.verify-hostname or hostname-verification-algorithm"
-                            : "")
+                    + (config.verifyHostname().orElse(false) ? ", despite incumbent.redis.verify-hostname" : "")
                     + ". Remove it, and set a CA if the server has a private one.");
-        } else if (!verifiesHost && !hasQuarkusCa && config.verifyHostname().isEmpty()) {
-            LOG.warn("incumbent.redis.hosts uses rediss://, but a certificate that a public CA issued for any host is"
-                    + " accepted. Set incumbent.redis.verify-hostname=true.");
         }
     }
 

@@ -114,7 +114,39 @@ class RedisTlsTest {
     }
 
     @Test
+    void verifiesHostNameWithoutIncumbentCertificateFiles() throws Exception {
+        ca.issue("elsewhere", TestCa.EC_KEY, "DNS:elsewhere.example").copyTo(serverIdentity);
+        server.restart();
+        server.withClient(redis -> redis.configSet("tls-auth-clients", "no"));
+        useOnlyQuarkusSettings();
+        assertThat(configure(config().hosts()).getNetClientOptions().getHostnameVerificationAlgorithm())
+                .as("with the system's CAs")
+                .isEqualTo("HTTPS");
+        network.setTrustOptions(
+                new PemTrustOptions().addCertPath(ca.certificate().toString()));
+
+        var failure = catchThrowable(() -> ping(connect()));
+
+        assertThat(new RedisErrorMessage(config()).explain(failure).text()).contains("Use a host name that");
+    }
+
+    @Test
     void usesTlsForSentinelAndPrimary() throws Exception {
+        assertThat(pingThroughSentinel("127.0.0.1")).isEqualTo("PONG");
+    }
+
+    @Test
+    void explainsIpAddressThatSentinelAnnounces() throws Exception {
+        ca.issue("named", TestCa.EC_KEY, "DNS:localhost").copyTo(serverIdentity);
+        server.restart();
+
+        var failure = catchThrowable(() -> pingThroughSentinel("localhost"));
+
+        assertThat(new RedisErrorMessage(config()).explain(failure).text())
+                .contains("announce-hostnames", "incumbent.redis.verify-hostname=false", "127.0.0.1");
+    }
+
+    private String pingThroughSentinel(String host) throws Exception {
         int sentinelPort = Ports.free();
         try (var processes = ProcessGroup.named("incumbent-sentinel").open()) {
             RedisSentinel.startMonitoring(
@@ -125,12 +157,11 @@ class RedisTlsTest {
                     "tls-cert-file " + serverIdentity.certificate(),
                     "tls-key-file " + serverIdentity.key(),
                     "tls-ca-cert-file " + ca.certificate());
-            var options = configure(List.of("rediss://127.0.0.1:" + sentinelPort))
+            var options = configure(List.of("rediss://" + host + ":" + sentinelPort))
                     .setType(RedisClientType.SENTINEL)
                     .setMasterName("encrypted");
             var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword(""));
-
-            assertThat(ping(client)).isEqualTo("PONG");
+            return ping(client);
         }
     }
 
@@ -160,7 +191,7 @@ class RedisTlsTest {
 
             assertThat(RedisFailure.of(failure)).isEqualTo(RedisFailure.CERTIFICATE_UNTRUSTED);
             assertThat(new RedisErrorMessage(config()).explain(failure).text())
-                    .contains("certificate", "incumbent.redis.verify-hostname=false", "127.0.0.1:");
+                    .contains("cluster-announce-hostname", "incumbent.redis.verify-hostname=false", "127.0.0.1:");
         }
     }
 
@@ -211,7 +242,6 @@ class RedisTlsTest {
             redis://h          | incumbent.redis.hosts=rediss://h                   | address in quarkus.redis.hosts
             redis://h?ssl=true | incumbent.redis.verify-hostname=false              | TLS parameters
             rediss://h         | quarkus.redis.tls.trust-certificate-jks.path=ca    | is not enabled
-            rediss://h         | quarkus.redis.tls.enabled=true                     | issued for any host
             """)
     void warnsAboutSettingWithoutEffect(String address, String setting, String expected) {
         useOnlyQuarkusSettings();
