@@ -72,18 +72,23 @@ UPDATE leadership_history
  WHERE group_name = :group_name AND term = :term AND instance = :instance AND run_started_at IS NULL;
 
 -- name: record_miss
+-- The late pod of a Kubernetes Job counts from :scheduled_at, so that it does not report a run that took place.
 UPDATE leadership_jobs
-   SET missed_since = greatest(missed_since, clock_timestamp() - :window_age_ms * interval '1 millisecond'),
+   SET missed_since = greatest(missed_since,
+                               least(clock_timestamp() - :age_ms * interval '1 millisecond', :scheduled_at::timestamptz)
+                               - :window_ms * interval '1 millisecond'),
        missed_cause = :cause::text
  WHERE group_name = :group_name;
 
 -- name: record_skip
 -- Counts a run that was skipped because the run of :term is still running. The invocations of one window count once.
 -- Counting ends at 3, so skipped_at then remains the time since which select_jobs reports the job as blocked.
+-- All pods of a Kubernetes Job count from :scheduled_at, so that its retries are not taken for further runs.
 UPDATE leadership_jobs
    SET blocking_term = :term, skipped_at = invoked_at,
        skipped_runs = CASE WHEN blocking_term = :term THEN skipped_runs + 1 ELSE 1 END
-  FROM (SELECT clock_timestamp() - :age_ms * interval '1 millisecond' AS invoked_at) invocation
+  FROM (SELECT least(clock_timestamp() - :age_ms * interval '1 millisecond', :scheduled_at::timestamptz) AS invoked_at)
+       invocation
  WHERE group_name = :group_name
    AND (coalesce(blocking_term, 0) < :term
         OR blocking_term = :term AND skipped_runs < 3

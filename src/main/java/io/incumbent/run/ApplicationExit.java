@@ -49,11 +49,12 @@ record ApplicationExit(
     @Override
     public void jobEnded(JobEnding ending) {
         var report = JobReport.of(ending, leadership.state());
+        boolean skipped = ending instanceof JobEnding.Skipped || ending instanceof JobEnding.Shared;
         // Any skip may surprise a person who has started the job by hand.
-        boolean skippedAtTerminal = ending instanceof JobEnding.Skipped && Descriptors.isTerminal(STDERR_FILENO);
+        boolean skippedAtTerminal = skipped && Descriptors.isTerminal(STDERR_FILENO);
         if (!report.routine() || skippedAtTerminal) {
             notices.print(report.message());
-        } else if (ending instanceof JobEnding.Skipped) {
+        } else if (skipped) {
             LOG.progress(report.message());
         } else {
             LOG.info(report.message());
@@ -70,6 +71,8 @@ record ApplicationExit(
             case JobEnding.Ran(var _, RunResult.Stopped _) -> Quarkus.asyncExit(exitCode);
             case JobEnding.Ran _,
                     JobEnding.Skipped _,
+                    JobEnding.Shared _,
+                    JobEnding.OutOfRange _,
                     JobEnding.LeaderWithoutRun _,
                     JobEnding.NoSchedule _,
                     JobEnding.NoLeader _,

@@ -44,8 +44,8 @@ class ReleasedCommandLinesTest {
             --pass-settings sleep -- 1           | sleep -- 1               | PT10S  | pass
             """)
     void runsProgram(String line, String command, Duration stopTimeout, String flags) {
-        var defaultJob =
-                new JobOptions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
+        var defaultJob = new JobOptions(
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, false, Optional.empty());
 
         assertThat(TestCli.programOptions(line.split(" ")))
                 .isEqualTo(new ProgramOptions(

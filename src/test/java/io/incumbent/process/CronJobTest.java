@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -75,6 +76,30 @@ class CronJobTest {
 
             assertThat(running.awaitExit()).isEqualTo(143);
             assertThat(cluster.log(running)).contains(cluster.group());
+        }
+    }
+
+    /** All pods have the same hostname, as a restarted container has. */
+    @Test
+    void podExitsWithZeroOnlyOnceItsRunHasSucceeded(@TempDir Path directory) throws Exception {
+        var done = directory.resolve("done");
+        var script = "echo command ran; until test -e %s; do sleep 0.1; done".formatted(done);
+        var job = "--kubernetes-job=report-%d/0f".formatted(Instant.now().getEpochSecond() / 60 - 90);
+        String[] pod = {"run", "--once", job, "sh", "-c", script};
+        try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            var running = cluster.run(QUIET, pod);
+            running.awaitLog("command ran");
+            var evicted = cluster.run(Map.of(), pod);
+            var waiting = cluster.run(Map.of(), pod);
+            evicted.awaitLog("standing by");
+            waiting.awaitLog("standing by");
+
+            evicted.stop();
+            assertThat(evicted.awaitExit()).isEqualTo(143);
+            Files.createFile(done);
+
+            assertThat(List.of(running.awaitExit(), waiting.awaitExit())).containsOnly(0);
+            assertThat(cluster.log(waiting)).doesNotContain("command ran");
         }
     }
 

@@ -51,7 +51,7 @@ public final class ExitCode {
             case RUN ->
                 Map.ofEntries(
                         Map.entry(FAILURE, "Incumbent could not start, for example because of an invalid setting."),
-                        Map.entry(69, "An outage prevented or interrupted the job (--once only)."),
+                        Map.entry(69, "An outage or a delay prevented or interrupted the job (--once only)."),
                         Map.entry(70, "Incumbent stopped because of an unrecoverable error."),
                         Map.entry(75, "The job was skipped because of another run (--once only)."),
                         Map.entry(124, "The job exceeded --timeout."),

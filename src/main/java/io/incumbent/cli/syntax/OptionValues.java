@@ -5,6 +5,7 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.os.HostTimeZone;
 import io.incumbent.platform.time.Recurrence;
+import io.incumbent.run.options.KubernetesJob;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.DurationConverter;
 import java.time.DateTimeException;
@@ -55,6 +56,14 @@ final class OptionValues {
         } catch (IllegalArgumentException e) {
             throw invalid(text, "a valid cron expression: " + LogText.oneLine(String.valueOf(e.getMessage())));
         }
+    }
+
+    static KubernetesJob kubernetesJob(String text) {
+        return KubernetesJob.parse(text)
+                .orElseThrow(() -> invalid(
+                        text,
+                        "NAME/UID, from the pod's labels batch.kubernetes.io/job-name and"
+                                + " batch.kubernetes.io/controller-uid"));
     }
 
     /** Parses an RFC 3339 timestamp, or a duration with a unit that is counted back from now. */

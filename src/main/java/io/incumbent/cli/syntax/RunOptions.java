@@ -12,6 +12,7 @@ import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.options.JobOptions;
+import io.incumbent.run.options.KubernetesJob;
 import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.options.ProgramOptions.DaemonOptions;
 import io.incumbent.run.protocol.KillMode;
@@ -41,6 +42,7 @@ public final class RunOptions {
     private static final String START_DEADLINE = "--start-deadline";
     private static final String EXPECT_EVERY = "--expect-every";
     private static final String FORCE = "--force";
+    private static final String KUBERNETES_JOB = "--kubernetes-job";
     private static final String STDIN = "--stdin";
     private static final String PASS_SETTINGS = "--pass-settings";
 
@@ -84,7 +86,7 @@ public final class RunOptions {
                 flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000)."),
                 flag(ONCE, """
                         Run the program as a job that starts on only one of the hosts that invoke it, for example \
-                        from cron. It needs --expect-every or --window."""),
+                        from cron. It needs --expect-every, --window or --kubernetes-job."""),
                 duration(WINDOW, MIN_DURATION, MAX_DURATION, """
                         With --once, invocations that begin within this time of each other count as the same run. \
                         Keep it below the time between runs. By default, --expect-every decides."""),
@@ -106,6 +108,9 @@ public final class RunOptions {
                 flag(FORCE, """
                         With --once, run the job now, unless it is still running. This does not replace a scheduled \
                         run."""),
+                option(KUBERNETES_JOB, "NAME/UID", KubernetesJob.class, OptionValues::kubernetesJob, """
+                        With --once, the Kubernetes Job of this pod. Jobs for the same scheduled time share one run. \
+                        A pod that does not start it waits for its result, and exits with code 0 if it succeeded."""),
                 flag(STDIN, "With --once, pass standard input to the job. By default, its input is empty."),
                 flag(Options.QUIET, """
                         Print only warnings and errors, so that cron sends no mail for a normal run. The program's \
@@ -193,20 +198,26 @@ public final class RunOptions {
                         + " the input that was already read. Redirect the input inside the command instead:"
                         + " -- sh -c 'exec COMMAND <FILE'");
             }
+            if (invocation.has(KUBERNETES_JOB) && invocation.has(FORCE)) {
+                throw invocation.usageError(
+                        "--force cannot be used with --kubernetes-job, because every pod would start"
+                                + " the job. To run it by hand, use kubectl create job --from=cronjob/NAME.");
+            }
             var job = new JobOptions(
                     invocation.option(WINDOW, Duration.class),
                     invocation.option(TIMEOUT, Duration.class),
                     invocation.option(START_DEADLINE, Duration.class),
                     invocation.option(EXPECT_EVERY, Recurrence.class),
                     invocation.has(STDIN),
-                    invocation.has(FORCE));
+                    invocation.has(FORCE),
+                    invocation.option(KUBERNETES_JOB, KubernetesJob.class));
             if (job.removesSchedule() && job.rule().isEmpty()) {
                 throw invocation.usageError("--expect-every 0 removes the job's schedule, so the job needs --window."
                         + " Example: --window 30s");
             }
             return Optional.of(job);
         }
-        for (var option : List.of(WINDOW, TIMEOUT, START_DEADLINE, EXPECT_EVERY, FORCE, STDIN)) {
+        for (var option : List.of(WINDOW, TIMEOUT, START_DEADLINE, EXPECT_EVERY, FORCE, KUBERNETES_JOB, STDIN)) {
             if (invocation.has(option)) {
                 throw invocation.usageError(option + " applies only to a job. Add --once.");
             }

@@ -68,7 +68,7 @@ public final class JobMonitoring {
      * final, because a repeated check would take the record for that of an earlier invocation, and start the job.
      */
     public void recordEnding(JobEnding ending) {
-        if (job.force()) {
+        if (job.isManual()) {
             return;
         }
         switch (ending) {
@@ -82,7 +82,10 @@ public final class JobMonitoring {
             case JobEnding.NoLeader _, JobEnding.Unconfirmed _ -> recordMiss();
             case JobEnding.NoSchedule _ ->
                 storeMiss(Optional.of("it has neither --expect-every nor --window on " + identity.hostname()));
-            case JobEnding.LeaderWithoutRun _ -> {}
+            case JobEnding.OutOfRange(var scheduledAt) ->
+                storeMiss(Optional.of("the pod %s was too late or too early for the scheduled time %s"
+                        .formatted(identity.hostname(), scheduledAt)));
+            case JobEnding.Shared _, JobEnding.LeaderWithoutRun _ -> {}
         }
     }
 
@@ -102,7 +105,7 @@ public final class JobMonitoring {
 
     /** Tries to store that the command cannot be started. The command is omitted, because it can contain secrets. */
     public void recordStartFailure(int exitCode) {
-        if (job.force()) {
+        if (job.isManual()) {
             return;
         }
         var problem = exitCode == CommandLineException.NOT_FOUND ? "was not found" : "is not executable";
@@ -115,7 +118,9 @@ public final class JobMonitoring {
             registerOn(connection);
             return RECORD_MISS
                     .with("group_name", identity.group())
-                    .with("window_age_ms", age.get().plus(job.minWindow()))
+                    .with("age_ms", age.get())
+                    .with("scheduled_at", job.scheduledAt())
+                    .with("window_ms", job.minWindow())
                     .with("cause", cause)
                     .execute(connection);
         });
@@ -127,6 +132,7 @@ public final class JobMonitoring {
                 .with("group_name", identity.group())
                 .with("term", blockingTerm.number())
                 .with("age_ms", age.get())
+                .with("scheduled_at", job.scheduledAt())
                 .with("window_ms", job.minWindow())
                 .execute(connection));
     }

@@ -4,6 +4,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.run.lifecycle.DuplicateRule;
 import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.RecordedRun;
 import io.incumbent.run.lifecycle.RunDecision;
@@ -25,6 +26,8 @@ public record JobReport(int exitCode, String message, boolean routine) {
     private static final int USAGE_ERROR = 2;
     private static final int KILLED = 137;
 
+    private static final String CREATE_JOB = " To run it now, use kubectl create job --from=cronjob/NAME.";
+
     public static JobReport of(JobEnding ending, LeadershipState state) {
         var job = "job \"%s\"".formatted(state.group());
         return switch (ending) {
@@ -34,6 +37,16 @@ public record JobReport(int exitCode, String message, boolean routine) {
                         EX_TEMPFAIL,
                         "skipping %s: %s".formatted(job, describe(reason, run)),
                         /* routine= */ reason == RunDecision.SkipReason.DUPLICATE);
+            case JobEnding.Shared shared -> ofSharedRun(job, shared);
+            case JobEnding.OutOfRange(var scheduledAt) ->
+                unavailable(("not starting %s: the name of its Kubernetes Job stands for the scheduled time %s, which"
+                                        + " is more than %s ago or more than %s ahead by PostgreSQL's clock.")
+                                .formatted(
+                                        job,
+                                        scheduledAt,
+                                        DurationText.of(DuplicateRule.Kubernetes.MAX_DELAY),
+                                        DurationText.of(DuplicateRule.Kubernetes.MAX_LEAD))
+                        + CREATE_JOB);
             case JobEnding.LeaderWithoutRun(var waited) -> {
                 var leader = state.leader().map(LeaderRecord::instance).orElse("another instance");
                 yield notice(
@@ -58,6 +71,19 @@ public record JobReport(int exitCode, String message, boolean routine) {
     public static String unknownOutcome(String group, RecordedRun run) {
         return "the outcome of the previous run of job \"%s\" is unknown: it started %s, and recorded no result"
                 .formatted(group, where(run));
+    }
+
+    private static JobReport ofSharedRun(String job, JobEnding.Shared shared) {
+        var outcome = switch (shared.run().status()) {
+            case FINISHED -> "succeeded.";
+            case FAILED -> "failed.";
+            case INTERRUPTED -> "was interrupted.";
+            case RUNNING, UNKNOWN -> "the outcome of that run is unknown.";
+        };
+        var message = "skipping %s: it already started %s, and %s".formatted(job, where(shared.run()), outcome);
+        return shared.succeeded()
+                ? new JobReport(0, message, /* routine= */ true)
+                : notice(EX_TEMPFAIL, message + CREATE_JOB);
     }
 
     private static JobReport ofResult(String job, RunResult result) {

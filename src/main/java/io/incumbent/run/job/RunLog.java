@@ -77,7 +77,10 @@ public final class RunLog {
         this.job = job;
         this.age = age;
         this.monitoring = new JobMonitoring(connections, identity, job, age);
-        var text = identity.group() + '\0' + String.join("\0", command); // No argument can contain NUL.
+        // With the UID in the digest, a retried pod recognizes the run of a Job that has no scheduled time.
+        var owner = identity.group()
+                + job.manualJob().map(manual -> "/" + manual.uid()).orElse("");
+        var text = owner + '\0' + String.join("\0", command); // No argument can contain NUL.
         this.commandDigest = HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -105,10 +108,11 @@ public final class RunLog {
         if (!(decision instanceof RunDecision.Vacant(var unknownRun))) {
             return decision;
         }
+        var time = job.rule().map(rule -> rule.effectiveTime(invoked)).orElse(invoked);
         int updated = ofOwnRun(RECORD_START, term)
-                .with("earliest", invoked.earliest())
-                .with("latest", invoked.latest())
-                .with("forced", job.force())
+                .with("earliest", time.earliest())
+                .with("latest", time.latest())
+                .with("forced", job.isManual())
                 .with("command_digest", commandDigest)
                 .with("timeout_ms", job.timeout().map(Duration::toMillis))
                 .execute(connection);
@@ -210,7 +214,7 @@ public final class RunLog {
                 .query(connection, RunLog::readRun);
         var invocation = new JobInvocation(
                 identity.instance(), identity.hostname(), invoked, commandDigest, stored.lastRunOfHost());
-        return RunDecision.of(invocation, rule, runs);
+        return RunDecision.of(invocation, rule, runs).unlessOutOfRange(rule, invoked, age.get());
     }
 
     private static RecordedRun readRun(ResultSet row) throws SQLException {

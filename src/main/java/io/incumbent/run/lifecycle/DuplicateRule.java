@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * <p>Invocations within the {@linkplain #window window} of each other always do. Beyond it, the rules rely on
  * {@code --expect-every}, which may be a generous alert threshold instead of the real schedule. They therefore never
  * skip the host that started the last run, and a time that a pause has made uncertain counts in favor of starting.
+ *
+ * <p>A {@link Kubernetes} rule needs no such estimate, because the Job says which run its pod belongs to.
  */
 public sealed interface DuplicateRule {
 
@@ -43,18 +45,26 @@ public sealed interface DuplicateRule {
         return allRunsSince(time);
     }
 
+    /** Returns the time at which an invocation counts as having begun, which is also recorded for its run. */
+    default InvocationTime effectiveTime(InvocationTime actual) {
+        return actual;
+    }
+
     /**
      * Returns the run that the invocation belongs to.
      *
-     * @param runs the runs that were not forced, newest first
+     * @param runs the runs, newest first
      */
     default Optional<RecordedRun> findRun(JobInvocation invocation, List<RecordedRun> runs) {
-        return runs.stream()
-                .filter(run -> invocation.time().isWithin(window(), run.invoked()))
+        var time = effectiveTime(invocation.time());
+        var unforced = runs.stream().filter(run -> !run.forced()).toList();
+        return unforced.stream()
+                .filter(run -> time.isWithin(window(), run.invoked()))
                 .findFirst()
-                .or(() -> findBeyondWindow(invocation, runs));
+                .or(() -> findBeyondWindow(invocation, unforced));
     }
 
+    /** @param runs the runs that were not forced, newest first */
     default Optional<RecordedRun> findBeyondWindow(JobInvocation invocation, List<RecordedRun> runs) {
         return Optional.empty();
     }
@@ -73,6 +83,50 @@ public sealed interface DuplicateRule {
         @Override
         public Optional<RecordedRun> findRun(JobInvocation invocation, List<RecordedRun> runs) {
             return Optional.empty();
+        }
+    }
+
+    /** The rules of {@code --kubernetes-job}. All pods that belong to a run report its result, on whichever host. */
+    sealed interface Kubernetes extends DuplicateRule {
+
+        /** How late a pod may start. This limits how long a run must stay in the history. */
+        Duration MAX_DELAY = Duration.ofHours(24);
+
+        /** How far the clock of the CronJob controller may be ahead of PostgreSQL's. */
+        Duration MAX_LEAD = Duration.ofMinutes(10);
+    }
+
+    /** The rule for a Job that a CronJob has created. Each of its pods counts as having begun at the scheduled time. */
+    record ScheduledJob(Instant scheduledAt, Duration window) implements Kubernetes {
+
+        @Override
+        public InvocationTime effectiveTime(InvocationTime actual) {
+            return new InvocationTime(scheduledAt, scheduledAt);
+        }
+
+        @Override
+        public Instant allRunsSince(InvocationTime time) {
+            return scheduledAt.minus(window).minus(MAX_LEAD);
+        }
+
+        /** Returns whether other pods of the scheduled time would find a run that starts now. */
+        boolean mayStart(InvocationTime time, Duration age) {
+            return !time.earliest().plus(age).isBefore(scheduledAt.minus(MAX_LEAD))
+                    && !time.latest().plus(age).isAfter(scheduledAt.plus(MAX_DELAY));
+        }
+    }
+
+    /** The rule for a Job that was created by hand. Its run is forced, and has the Job's UID in its command digest. */
+    record ManualJob() implements Kubernetes {
+
+        @Override
+        public Instant allRunsSince(InvocationTime time) {
+            return time.earliest().minus(MAX_DELAY);
+        }
+
+        @Override
+        public Optional<RecordedRun> findRun(JobInvocation invocation, List<RecordedRun> runs) {
+            return runs.stream().filter(invocation::hasDigestOf).findFirst();
         }
     }
 

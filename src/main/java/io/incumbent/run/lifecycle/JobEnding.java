@@ -2,6 +2,7 @@ package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
 import java.time.Duration;
+import java.time.Instant;
 
 /** Why an invocation of {@code incumbent run --once} ends. */
 public sealed interface JobEnding {
@@ -11,6 +12,17 @@ public sealed interface JobEnding {
 
     /** Another invocation's run prevents this one. */
     record Skipped(RunDecision.SkipReason reason, RecordedRun run) implements JobEnding {}
+
+    /** Another pod started the run of this pod's Kubernetes Job, and that run is over. */
+    record Shared(RecordedRun run) implements JobEnding {
+
+        public boolean succeeded() {
+            return run.status() == RecordedRun.Status.FINISHED;
+        }
+    }
+
+    /** See {@link RunDecision.OutOfRange}. */
+    record OutOfRange(Instant scheduledAt) implements JobEnding {}
 
     /** Another instance is the leader, but has recorded no run. It runs a daemon, or an earlier release. */
     record LeaderWithoutRun(Duration waited) implements JobEnding {}

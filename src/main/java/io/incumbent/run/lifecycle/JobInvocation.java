@@ -16,6 +16,10 @@ public record JobInvocation(
         return run.hostname().equals(hostname);
     }
 
+    boolean hasDigestOf(RecordedRun run) {
+        return run.commandDigest().equals(Optional.of(commandDigest));
+    }
+
     /** Returns whether another invocation on this host has already started or skipped the run. */
     boolean hostHasHandled(RecordedRun run) {
         return isOnHostOf(run)

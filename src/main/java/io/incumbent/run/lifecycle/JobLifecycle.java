@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * that recorded it. {@link ProgramLifecycle} then supervises its processes, and restarts a failed job if the restart
  * mode allows that. Once the job has ended for good, its result is recorded and the invocation ends.
  *
+ * <p>The pod of a Kubernetes Job is not skipped while its run is in progress in another pod. It waits for the result,
+ * because Kubernetes never revises a Job that it has marked as complete.
+ *
  * @param timeout how long the job may run, or empty for no limit
  * @param startDeadline how long to try to start the job, or empty for the default
  * @param outageLimit how long a leader may ride through a PostgreSQL outage, or zero if it does not
@@ -32,6 +35,9 @@ public record JobLifecycle(
 
     static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
+    /** The interval between checks while another run is in progress, which can take hours. */
+    static final Duration RUN_POLL_INTERVAL = Duration.ofSeconds(1);
+
     /** How long to try to store a result before it is left unknown. {@link #whileRecording} can extend the time. */
     static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -41,8 +47,7 @@ public record JobLifecycle(
     @Override
     public ProgramState initialState(long now) {
         var deadline = StartDeadline.after(maxWait(), now);
-        var waiting = new Waiting(deadline, Optional.of(new Deadline(now)), Optional.empty(), Optional.empty());
-        return new ProgramState(waiting, Goal.RUN);
+        return new ProgramState(Waiting.until(deadline, new Deadline(now), /* awaitsResult= */ false), Goal.RUN);
     }
 
     @Override
@@ -99,6 +104,21 @@ public record JobLifecycle(
                         ? to(waiting.afterCheck(Optional.of(new Overlap(run, skipAt)), nextCheck), goal)
                         : end(goal, new JobEnding.Skipped(reason, run));
             }
+            // The deadline starts anew, so that it limits the length of an outage and not that of the run.
+            case RunsChecked(RunDecision.Shared(var run))
+            when run.status() == RecordedRun.Status.RUNNING -> {
+                var deadline = StartDeadline.after(maxWait(), now);
+                yield to(
+                        Waiting.until(deadline, Deadline.after(RUN_POLL_INTERVAL, now), /* awaitsResult= */ true),
+                        goal);
+            }
+            case RunsChecked(RunDecision.Shared(var run)) -> end(goal, new JobEnding.Shared(run));
+            case RunsChecked(RunDecision.Blocked(var run)) -> {
+                var overlap = Optional.of(new Overlap(run, waiting.giveUpAt()));
+                yield to(waiting.afterCheck(overlap, Deadline.after(RUN_POLL_INTERVAL, now)), goal);
+            }
+            case RunsChecked(RunDecision.OutOfRange(var scheduledAt)) ->
+                end(goal, new JobEnding.OutOfRange(scheduledAt));
             case RunsChecked(RunDecision.Vacant _) -> to(waiting.afterCheck(Optional.empty(), nextCheck), goal);
             case RunsChecked(RunDecision.NoSchedule _) -> end(goal, new JobEnding.NoSchedule());
             case RunsChecked(RunDecision.TooLate _) ->
@@ -154,7 +174,7 @@ public record JobLifecycle(
         if (observed.trust().isEmpty() && !observed.otherLeader()) {
             return new JobEnding.NoLeader(maxWait());
         }
-        return observed.otherLeader() && waiting.failure().isEmpty()
+        return observed.otherLeader() && waiting.failure().isEmpty() && !waiting.awaitsResult()
                 ? new JobEnding.LeaderWithoutRun(maxWait())
                 : new JobEnding.Unconfirmed(maxWait(), waiting.failure().orElse("PostgreSQL did not respond in time"));
     }

@@ -15,33 +15,47 @@ public sealed interface JobPhase extends ProgramState.Phase {
      * @param checkAt when the runs may be checked next, or empty while a check is in progress
      * @param failure why the latest check failed, or empty if it did not
      * @param overlap the run that was still running at the latest successful check, if any
+     * @param awaitsResult whether another pod was running this pod's run at the latest successful check
      */
     record Waiting(
-            StartDeadline deadline, Optional<Deadline> checkAt, Optional<String> failure, Optional<Overlap> overlap)
+            StartDeadline deadline,
+            Optional<Deadline> checkAt,
+            Optional<String> failure,
+            Optional<Overlap> overlap,
+            boolean awaitsResult)
             implements JobPhase {
+
+        static Waiting until(StartDeadline deadline, Deadline checkAt, boolean awaitsResult) {
+            return new Waiting(deadline, Optional.of(checkAt), Optional.empty(), Optional.empty(), awaitsResult);
+        }
 
         Deadline giveUpAt() {
             return deadline.at();
         }
 
         Waiting withDeadline(StartDeadline next) {
-            return new Waiting(next, checkAt, failure, overlap);
+            return new Waiting(next, checkAt, failure, overlap, awaitsResult);
         }
 
         Waiting whileChecking() {
-            return new Waiting(deadline, /* checkAt= */ Optional.empty(), failure, overlap);
+            return new Waiting(deadline, /* checkAt= */ Optional.empty(), failure, overlap, awaitsResult);
         }
 
         Waiting afterFailedCheck(String cause, Deadline nextCheck) {
-            return new Waiting(deadline, Optional.of(nextCheck), Optional.of(cause), overlap);
+            return new Waiting(deadline, Optional.of(nextCheck), Optional.of(cause), overlap, awaitsResult);
         }
 
         Waiting afterCheck(Optional<Overlap> found, Deadline nextCheck) {
-            return new Waiting(deadline, Optional.of(nextCheck), /* failure= */ Optional.empty(), found);
+            return new Waiting(
+                    deadline,
+                    Optional.of(nextCheck),
+                    /* failure= */ Optional.empty(),
+                    found,
+                    /* awaitsResult= */ false);
         }
     }
 
-    /** An earlier run that has until {@code skipAt} to record its result. */
+    /** Another run that has until {@code skipAt} to record its result. */
     record Overlap(RecordedRun run, Deadline skipAt) {}
 
     /**

@@ -8,7 +8,7 @@ import java.util.Optional;
  * A run of the group's job, as stored in PostgreSQL.
  *
  * @param commandDigest identifies the command, or is empty if an earlier release ran it
- * @param forced whether it was started with {@code --force}, in which case {@code invoked} has no meaning
+ * @param forced whether it was started by hand, in which case {@code invoked} has no meaning
  */
 public record RecordedRun(
         Term term,

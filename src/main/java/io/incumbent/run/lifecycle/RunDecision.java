@@ -2,6 +2,7 @@ package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +17,15 @@ public sealed interface RunDecision {
 
     /** The invocation must not start the job because of another run. */
     record Skip(SkipReason reason, RecordedRun run) implements RunDecision {}
+
+    /** Another pod has started this pod's run with the same command, so the result of that run is this pod's. */
+    record Shared(RecordedRun run) implements RunDecision {}
+
+    /** This pod's run has not started, and must wait for another run to end. */
+    record Blocked(RecordedRun run) implements RunDecision {}
+
+    /** This pod's scheduled time is so far from PostgreSQL's time that a duplicate run could go unnoticed. */
+    record OutOfRange(Instant scheduledAt) implements RunDecision {}
 
     /** The runs were read after the start deadline, when retention may already have deleted a duplicate run. */
     record TooLate() implements RunDecision {}
@@ -53,14 +63,17 @@ public sealed interface RunDecision {
         if (own.isPresent()) {
             return new Recorded(own.get().term(), unknown);
         }
-        var duplicate = rule.findRun(
-                invocation, runs.stream().filter(run -> !run.forced()).toList());
+        boolean isPod = rule instanceof DuplicateRule.Kubernetes;
+        var duplicate = rule.findRun(invocation, runs);
         if (duplicate.isPresent()) {
-            return new Skip(reasonToSkip(invocation, rule, duplicate.get()), duplicate.get());
+            var run = duplicate.get();
+            return isPod && invocation.hasDigestOf(run)
+                    ? new Shared(run)
+                    : new Skip(reasonToSkip(invocation, rule, run), run);
         }
         for (var run : runs) {
             if (run.status() == RecordedRun.Status.RUNNING) {
-                return new Skip(SkipReason.STILL_RUNNING, run);
+                return isPod ? new Blocked(run) : new Skip(SkipReason.STILL_RUNNING, run);
             }
         }
         return new Vacant(unknown);
@@ -77,8 +90,19 @@ public sealed interface RunDecision {
         return late && this instanceof Vacant ? new TooLate() : this;
     }
 
+    /**
+     * Turns {@link Vacant} into {@link OutOfRange} if the pod is too early or too late for its scheduled time.
+     *
+     * @param age the age of the invocation, sampled after the runs were read
+     */
+    default RunDecision unlessOutOfRange(DuplicateRule rule, InvocationTime time, Duration age) {
+        return this instanceof Vacant && rule instanceof DuplicateRule.ScheduledJob job && !job.mayStart(time, age)
+                ? new OutOfRange(job.scheduledAt())
+                : this;
+    }
+
     private static SkipReason reasonToSkip(JobInvocation invocation, DuplicateRule rule, RecordedRun run) {
-        if (run.commandDigest().isPresent() && !run.commandDigest().get().equals(invocation.commandDigest())) {
+        if (run.commandDigest().isPresent() && !invocation.hasDigestOf(run)) {
             return SkipReason.DIFFERENT_COMMAND;
         }
         return switch (run.status()) {

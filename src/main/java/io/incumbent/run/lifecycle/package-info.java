@@ -12,6 +12,7 @@
  *   <li>The release is unblocked only when all of the program's processes are gone. If they cannot be killed, the
  *       release stays blocked and Incumbent exits.
  *   <li>A job starts only under the term that recorded its run, and only once.
+ *   <li>A pod that did not start its run reports success only after it has read that the run succeeded.
  * </ul>
  */
 package io.incumbent.run.lifecycle;

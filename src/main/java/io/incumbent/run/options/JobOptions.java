@@ -4,6 +4,7 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.lifecycle.DuplicateRule;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param expectEvery how often the job should succeed. Zero removes the recorded value, and empty keeps it.
  * @param stdin whether the job inherits standard input
  * @param force whether to start the job regardless of the runs that have ended
+ * @param kubernetesJob the Job that identifies the run, or empty if the time of the invocation does
  */
 public record JobOptions(
         Optional<Duration> window,
@@ -23,12 +25,35 @@ public record JobOptions(
         Optional<Duration> startDeadline,
         Optional<Recurrence> expectEvery,
         boolean stdin,
-        boolean force) {
+        boolean force,
+        Optional<KubernetesJob> kubernetesJob) {
+
+    /** Returns the time for which a CronJob has created the Kubernetes Job. */
+    public Optional<Instant> scheduledAt() {
+        return kubernetesJob.flatMap(KubernetesJob::scheduledAt);
+    }
+
+    /** Returns the Kubernetes Job if it was created by hand. */
+    public Optional<KubernetesJob> manualJob() {
+        return kubernetesJob.filter(job -> job.scheduledAt().isEmpty());
+    }
+
+    /** Returns whether the run was started by hand, so that it counts for no scheduled time or window. */
+    public boolean isManual() {
+        return force || manualJob().isPresent();
+    }
 
     /** Returns the rule that the command line selects, or empty if it depends on the group's recorded schedule. */
     public Optional<DuplicateRule> rule() {
         if (force) {
             return Optional.of(new DuplicateRule.Forced());
+        }
+        if (manualJob().isPresent()) {
+            return Optional.of(new DuplicateRule.ManualJob());
+        }
+        if (kubernetesJob.isPresent()) {
+            return scheduledAt()
+                    .map(at -> new DuplicateRule.ScheduledJob(at, window.orElse(DuplicateRule.DEFAULT_WINDOW)));
         }
         if (window.isPresent()) {
             return Optional.of(new DuplicateRule.Window(window.get()));
@@ -48,6 +73,15 @@ public record JobOptions(
     /** Returns an error if the retention could delete a run while another invocation must still find it. */
     public Optional<String> checkRetention(Duration retention) {
         var window = minWindow();
+        if (kubernetesJob.isPresent()) {
+            var span = window.plus(DuplicateRule.Kubernetes.MAX_LEAD).plus(DuplicateRule.Kubernetes.MAX_DELAY);
+            var needed = Duration.ofHours(span.toHours() + 1);
+            if (needed.compareTo(retention) > 0) {
+                var error = "incumbent.history.retention is %s, so a run could be deleted and then repeated by a late"
+                        + " pod. With --kubernetes-job, set it to at least %dh.";
+                return Optional.of(error.formatted(DurationText.of(retention), needed.toHours()));
+            }
+        }
         if (window.plus(startDeadline.orElse(Duration.ZERO)).compareTo(retention) <= 0) {
             return Optional.empty();
         }

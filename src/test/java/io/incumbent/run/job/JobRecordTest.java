@@ -42,7 +42,8 @@ class JobRecordTest {
                 Optional.of(ofHours(10)),
                 expectEvery.map(Recurrence.Interval::new),
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 
     private RunLog invocation(Optional<Duration> expectEvery, Duration age) {
@@ -74,7 +75,13 @@ class JobRecordTest {
         register(Optional.of(ofHours(1)));
         var cron = Recurrence.Cron.parse("@daily", "UTC");
         var job = new JobOptions(
-                Optional.of(ofHours(1)), Optional.empty(), Optional.empty(), Optional.of(cron), false, false);
+                Optional.of(ofHours(1)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(cron),
+                false,
+                false,
+                Optional.empty());
 
         new JobMonitoring(instance.connections(), instance.identity(), job, () -> Duration.ZERO).register();
         register(Optional.empty());

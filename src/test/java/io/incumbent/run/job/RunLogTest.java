@@ -47,8 +47,14 @@ class RunLogTest {
 
     private static RunLog invocation(FencedTestLeadership instance, int hoursAgo, String... command) {
         long createdAt = System.nanoTime();
-        var job =
-                new JobOptions(Optional.of(WINDOW), Optional.empty(), Optional.empty(), Optional.empty(), false, false);
+        var job = new JobOptions(
+                Optional.of(WINDOW),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false,
+                Optional.empty());
         Supplier<Duration> age = () -> Duration.ofHours(hoursAgo).plusNanos(System.nanoTime() - createdAt);
         return new RunLog(instance, instance.connections(), instance.identity(), job, List.of(command), age);
     }

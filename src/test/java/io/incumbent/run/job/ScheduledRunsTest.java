@@ -44,7 +44,8 @@ class ScheduledRunsTest {
     }
 
     private static JobOptions options(Optional<Recurrence> expected, boolean force) {
-        return new JobOptions(Optional.empty(), Optional.empty(), Optional.empty(), expected, false, force);
+        return new JobOptions(
+                Optional.empty(), Optional.empty(), Optional.empty(), expected, false, force, Optional.empty());
     }
 
     /** Runs an invocation that began the given time before the test, and returns its outcome. */

@@ -144,6 +144,23 @@ class JobLifecycleTest {
     }
 
     @Test
+    void podWaitsForTheResultOfItsRunUntilAnOutageOutlastsTheStartDeadline() {
+        var at = Instant.EPOCH;
+        var running = new RunsChecked(new RunDecision.Shared(new RecordedRun(
+                TERM, "a", "a", new InvocationTime(at, at), at, Optional.empty(), RecordedRun.Status.RUNNING, false)));
+        for (int i = 0; i < 100; i++) {
+            assertThat(on(STANDBY, running)).containsExactly(new ReadRuns());
+            assertThat(sleep()).isEqualTo(ofSeconds(1));
+        }
+
+        assertThat(on(STANDBY)).containsExactly(new ReadRuns());
+        assertThat(sleep()).isEqualTo(ofSeconds(29));
+        assertThat(on(STANDBY))
+                .containsExactly(
+                        new EndJob(new JobEnding.Unconfirmed(ofSeconds(30), "PostgreSQL did not respond in time")));
+    }
+
+    @Test
     void jobThatAnOutageInterruptsIsNotStartedAgain() {
         start();
 

@@ -6,6 +6,7 @@ import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.lifecycle.RecordedRun.Status;
 import io.incumbent.run.lifecycle.RunDecision.SkipReason;
+import io.incumbent.run.lifecycle.SimulatedCronJobs.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 
 /**
  * Simulates three hosts whose cron starts a job every minute. The lifecycle and the decision are the real ones. The
@@ -24,32 +24,14 @@ import java.util.TreeMap;
  *
  * <p>A third of the seeds use a start deadline that spans several ticks, with longer outages and pauses, and with the
  * shortest history retention that is allowed. In two of five seeds, the leader rides through outages.
+ *
+ * <p>With {@link SimulatedCronJobs}, the invocations are the pods of Kubernetes Jobs instead.
  */
 final class JobSimulation {
 
-    private static final String TWICE = "started twice in one window";
-    private static final String SILENT = "skipped quietly without a run";
-    private static final String LOST = "gave up its result during a ride-through";
-
-    /** The known ways to get it wrong, each with the violation that must expose it. */
-    enum Bug {
-        NONE(""),
-        ONE_SAMPLE_OF_THE_AGE(TWICE),
-        WINDOW_COUNTS_FROM_THE_ELECTION(TWICE),
-        WALL_CLOCK_OF_THE_HOST(TWICE),
-        FAILED_CHECK_COUNTS_AS_NO_RUN(TWICE),
-        RECORD_IS_WRITTEN_AFTER_THE_START(TWICE),
-        CHECK_IGNORES_THE_START_DEADLINE(TWICE),
-        RETENTION_COVERS_ONLY_THE_WINDOW(TWICE),
-        RESULT_IGNORES_THE_OUTAGE_LIMIT(LOST),
-        SKIPS_BECAUSE_SOMEBODY_LEADS(SILENT);
-
-        final String violation;
-
-        Bug(String violation) {
-            this.violation = violation;
-        }
-    }
+    static final String TWICE = "started twice in one window";
+    static final String SILENT = "skipped quietly without a run";
+    static final String LOST = "gave up its result during a ride-through";
 
     private static final long STEP = Duration.ofMillis(250).toNanos();
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -65,7 +47,7 @@ final class JobSimulation {
     private static final String DIGEST = "digest";
 
     private final int seed;
-    private final Bug bug;
+    private final JobBug bug;
     private final SplittableRandom random;
     private final Duration window;
     private final Optional<Duration> startDeadline;
@@ -74,9 +56,9 @@ final class JobSimulation {
     private final List<Invocation> invocations = new ArrayList<>();
     private final List<Invocation> started = new ArrayList<>();
     private final Set<String> endings = new HashSet<>();
-
-    /** The stored runs by term. A run without a result has the status {@code RUNNING}. */
-    private final TreeMap<Long, RecordedRun> runs = new TreeMap<>();
+    private final SimulatedRuns runs = new SimulatedRuns();
+    private final SimulatedCronJobs cronJobs;
+    private final boolean onKubernetes;
 
     /** The invocations that have recorded a run, even if it has been deleted since. */
     private final Set<String> recorders = new HashSet<>();
@@ -87,34 +69,64 @@ final class JobSimulation {
     private long expiresAt;
     private long outageEndsAt;
 
-    JobSimulation(int seed, Bug bug) {
+    JobSimulation(int seed, JobBug bug) {
+        this(seed, bug, SimulatedCronJobs.Bug.NONE, /* onKubernetes= */ false);
+    }
+
+    static JobSimulation onKubernetes(int seed, SimulatedCronJobs.Bug bug) {
+        return new JobSimulation(seed, JobBug.NONE, bug, /* onKubernetes= */ true);
+    }
+
+    private JobSimulation(int seed, JobBug bug, SimulatedCronJobs.Bug podBug, boolean onKubernetes) {
+        this.cronJobs = new SimulatedCronJobs(seed, podBug);
+        this.onKubernetes = onKubernetes;
         this.seed = seed;
         this.bug = bug;
         this.random = new SplittableRandom(seed);
         this.window = Duration.ofSeconds(seed % 2 == 0 ? 30 : 3);
         this.startDeadline = seed % 3 == 0 ? Optional.of(START_DEADLINE) : Optional.empty();
         this.outageLimit = Duration.ofSeconds(seed % 5 < 2 ? 30 : 0);
-        var resultLimit = bug == Bug.RESULT_IGNORES_THE_OUTAGE_LIMIT ? Duration.ZERO : outageLimit;
+        var resultLimit = bug == JobBug.RESULT_IGNORES_THE_OUTAGE_LIMIT ? Duration.ZERO : outageLimit;
         this.lifecycle = new JobLifecycle(POLICY, Optional.of(Duration.ofSeconds(70)), startDeadline, resultLimit);
     }
 
     /** Runs the simulation, and returns the names of the ways in which its invocations ended. */
     Set<String> run() {
+        if (onKubernetes) {
+            cronJobs.firstPods().forEach(this::addPod);
+        } else {
+            addCronInvocations();
+        }
+        for (int steps = 0; !invocations.isEmpty(); steps++, now += STEP) {
+            check(steps * STEP < 7_200 * SECOND, "an invocation never ends");
+            now = Math.max(
+                    now, invocations.stream().mapToLong(it -> it.beganAt).min().orElseThrow());
+            if (faultOccurs(300)) {
+                outageEndsAt = now + faultDuration(40);
+            }
+            retention().ifPresent(limit -> runs.deleteBefore(databaseTime(now).minus(limit), term));
+            List.copyOf(invocations).forEach(Invocation::act);
+            invocations.removeIf(invocation -> invocation.gone);
+        }
+        return endings;
+    }
+
+    private void addCronInvocations() {
         for (int tick = 0; tick < 3; tick++) {
             for (int host = 0; host < 3; host++) {
                 long late = random.nextLong(random.nextInt(5) == 0 ? window.toNanos() : SECOND);
-                invocations.add(new Invocation("host" + host + "-" + tick, tick * 60L * SECOND + late));
+                invocations.add(
+                        new Invocation("host" + host + "-" + tick, tick * 60L * SECOND + late, Optional.empty()));
             }
         }
-        for (; invocations.stream().anyMatch(invocation -> !invocation.gone); now += STEP) {
-            check(now < 3_600 * SECOND, "an invocation never ends");
-            if (random.nextInt(300) == 0) {
-                outageEndsAt = now + faultDuration(40);
-            }
-            startDeadline.ifPresent(this::deleteOldRuns);
-            invocations.forEach(Invocation::act);
-        }
-        return endings;
+    }
+
+    private void addPod(Pod pod) {
+        invocations.add(new Invocation("pod" + random.nextLong(), pod.beganAt(), Optional.of(pod)));
+    }
+
+    private boolean faultOccurs(int oneIn) {
+        return (!onKubernetes || cronJobs.hasFaults()) && random.nextInt(oneIn) == 0;
     }
 
     private long faultDuration(int usualMaxSeconds) {
@@ -122,10 +134,11 @@ final class JobSimulation {
         return random.nextLong(isLong ? 2 * START_DEADLINE.toNanos() : usualMaxSeconds * SECOND);
     }
 
-    private void deleteOldRuns(Duration deadline) {
-        var retention = bug == Bug.RETENTION_COVERS_ONLY_THE_WINDOW ? window : window.plus(deadline);
-        var cutoff = databaseTime(now).minus(retention);
-        runs.headMap(term).values().removeIf(run -> run.startedAt().isBefore(cutoff));
+    private Optional<Duration> retention() {
+        return onKubernetes
+                ? Optional.of(SimulatedCronJobs.RETENTION)
+                : startDeadline.map(
+                        limit -> bug == JobBug.RETENTION_COVERS_ONLY_THE_WINDOW ? window : window.plus(limit));
     }
 
     private boolean isDatabaseUp() {
@@ -140,26 +153,6 @@ final class JobSimulation {
         return Instant.EPOCH.plusNanos(nanos);
     }
 
-    private List<RecordedRun> readRuns() {
-        return runs.descendingMap().values().stream()
-                .map(run -> run.status() == Status.RUNNING && !isHeld(run.term().number())
-                        ? with(run, Status.UNKNOWN)
-                        : run)
-                .toList();
-    }
-
-    private static RecordedRun with(RecordedRun run, Status status) {
-        return new RecordedRun(
-                run.term(),
-                run.instance(),
-                run.hostname(),
-                run.invoked(),
-                run.startedAt(),
-                run.commandDigest(),
-                status,
-                run.forced());
-    }
-
     private void check(boolean condition, String violation) {
         if (!condition) {
             throw new AssertionError("seed %d: %s".formatted(seed, violation));
@@ -169,6 +162,7 @@ final class JobSimulation {
     private final class Invocation {
         private final String id;
         private final long beganAt;
+        private final Optional<Pod> pod;
         private final long clockError = random.nextLong(-40 * SECOND, 40 * SECOND);
 
         /** The remaining steps of the database call in progress. The process may pause between any two. */
@@ -176,6 +170,7 @@ final class JobSimulation {
 
         private ProgramState state;
         private boolean gone;
+        private boolean stopped;
         private long pausedUntil;
         private long ownTerm;
         private long trustedUntil;
@@ -184,11 +179,12 @@ final class JobSimulation {
         private Optional<Long> jobEndsAt = Optional.empty();
         private Optional<RecordedRun> unwritten = Optional.empty();
 
-        Invocation(String id, long beganAt) {
+        Invocation(String id, long beganAt, Optional<Pod> pod) {
+            this.pod = pod;
             this.id = id;
             this.beganAt = beganAt;
             // The lifecycle's timer starts late if the process is paused during startup.
-            this.pausedUntil = beganAt + (random.nextInt(10) == 0 ? faultDuration(5) : 0);
+            this.pausedUntil = beganAt + (faultOccurs(10) ? faultDuration(5) : 0);
             this.state = lifecycle.initialState(pausedUntil);
         }
 
@@ -196,10 +192,11 @@ final class JobSimulation {
             if (gone || now < beganAt || now < pausedUntil) {
                 return;
             }
-            int fault = random.nextInt(call.isEmpty() && jobEndsAt.isPresent() ? 600 : 60);
-            if (fault < 3) {
-                gone = fault == 0;
+            if (faultOccurs((call.isEmpty() && jobEndsAt.isPresent()) || onKubernetes ? 200 : 20)) {
                 pausedUntil = now + faultDuration(25);
+                if (random.nextInt(3) == 0) {
+                    exit(Optional.empty());
+                }
                 return;
             }
             // The supervisor ends the job at its deadline, also while this process is paused.
@@ -208,7 +205,11 @@ final class JobSimulation {
                     .isPresent()) {
                 boolean expired = trustedUntil < jobEndsAt.orElseThrow();
                 jobEndsAt = Optional.empty();
-                apply(new ProgramEvent.Exited(0, expired));
+                int exitCode = stopped || expired || random.nextInt(4) == 0 ? 1 : 0;
+                if (exitCode == 0) {
+                    pod.ifPresent(cronJobs::commandSucceeded);
+                }
+                apply(new ProgramEvent.Exited(exitCode, expired));
             }
             Optional.ofNullable(call.poll()).ifPresent(Runnable::run);
             bidOrRenew();
@@ -250,10 +251,13 @@ final class JobSimulation {
         private void execute(ProgramCommand command) {
             switch (command) {
                 case ProgramCommand.RecordRun _ -> checkRuns(Optional.of(ownTerm));
-                case ProgramCommand.ReadRuns _ when bug == Bug.SKIPS_BECAUSE_SOMEBODY_LEADS -> skipQuietly();
+                case ProgramCommand.ReadRuns _ when bug == JobBug.SKIPS_BECAUSE_SOMEBODY_LEADS -> skipQuietly();
                 case ProgramCommand.ReadRuns _ -> checkRuns(Optional.empty());
                 case ProgramCommand.Start _ -> startJob();
-                case ProgramCommand.Terminate _, ProgramCommand.Kill _ -> jobEndsAt = Optional.of(now);
+                case ProgramCommand.Terminate _, ProgramCommand.Kill _ -> {
+                    stopped = true;
+                    jobEndsAt = Optional.of(now);
+                }
                 case ProgramCommand.RecordResult(var runTerm, var result) -> {
                     resultPendingSince = Optional.of(now);
                     call.add(() -> store(runTerm, result));
@@ -273,27 +277,20 @@ final class JobSimulation {
             call.add(() -> {
                 var clock = databaseTime(now);
                 call.add(() -> {
-                    var invoked = invocationTime(ageBefore, clock);
-                    boolean enforced = fencedBy.isPresent() && bug != Bug.CHECK_IGNORES_THE_START_DEADLINE;
+                    var invoked = bug.invocationTime(ageBefore, clock, age(), clockError);
+                    boolean enforced = fencedBy.isPresent() && bug != JobBug.CHECK_IGNORES_THE_START_DEADLINE;
                     var invocation = new JobInvocation(id, id, invoked, DIGEST, Optional.empty());
-                    var decision = RunDecision.of(invocation, new DuplicateRule.Window(window), readRuns())
+                    var stored = runs.read(JobSimulation.this::isHeld);
+                    var decision = pod.map(it -> cronJobs.decide(it, id, invoked, age(), stored))
+                            .orElseGet(() -> RunDecision.of(invocation, new DuplicateRule.Window(window), stored))
                             .unlessTooLate(age(), enforced ? startDeadline : Optional.empty());
-                    boolean readFailed = !isDatabaseUp() || random.nextInt(8) == 0;
+                    boolean readFailed = !isDatabaseUp() || faultOccurs(8);
                     call.add(() -> {
                         var response = readFailed ? failure(fencedBy) : commit(fencedBy, invoked, decision);
                         call.add(() -> apply(response));
                     });
                 });
             });
-        }
-
-        private InvocationTime invocationTime(Duration ageBefore, Instant clock) {
-            return switch (bug) {
-                case ONE_SAMPLE_OF_THE_AGE -> InvocationTime.of(ageBefore, clock, ageBefore);
-                case WINDOW_COUNTS_FROM_THE_ELECTION -> new InvocationTime(clock, clock);
-                case WALL_CLOCK_OF_THE_HOST -> InvocationTime.of(ageBefore, clock.plusNanos(clockError), age());
-                default -> InvocationTime.of(ageBefore, clock, age());
-            };
         }
 
         private ProgramEvent commit(Optional<Long> fencedBy, InvocationTime invoked, RunDecision decision) {
@@ -305,40 +302,51 @@ final class JobSimulation {
                 return failure(fencedBy);
             }
             var run = new RecordedRun(
-                    runTerm, id, id, invoked, databaseTime(now), Optional.of(DIGEST), Status.RUNNING, false);
-            if (bug == Bug.RECORD_IS_WRITTEN_AFTER_THE_START) {
+                    runTerm,
+                    id,
+                    pod.map(Pod::hostname).orElse(id),
+                    pod.map(it -> cronJobs.recordedTime(it, invoked)).orElse(invoked),
+                    databaseTime(now),
+                    Optional.of(pod.map(Pod::digest).orElse(DIGEST)),
+                    Status.RUNNING,
+                    pod.filter(Pod::isManual).isPresent());
+            if (bug == JobBug.RECORD_IS_WRITTEN_AFTER_THE_START) {
                 unwritten = Optional.of(run);
             } else {
-                runs.put(runTerm.number(), run);
+                runs.add(run);
             }
             recorders.add(id);
-            boolean responseLost = random.nextInt(6) == 0;
+            boolean responseLost = faultOccurs(6);
             return responseLost
                     ? failure(fencedBy)
                     : new ProgramEvent.RunsChecked(new RunDecision.Recorded(runTerm, unknown));
         }
 
         private ProgramEvent failure(Optional<Long> fencedBy) {
-            return bug == Bug.FAILED_CHECK_COUNTS_AS_NO_RUN && fencedBy.isPresent()
+            return bug == JobBug.FAILED_CHECK_COUNTS_AS_NO_RUN && fencedBy.isPresent()
                     ? new ProgramEvent.RunsChecked(new RunDecision.Recorded(new Term(fencedBy.get()), Optional.empty()))
                     : new ProgramEvent.CheckFailed("injected");
         }
 
         private void startJob() {
-            check(started.stream().noneMatch(other -> Math.abs(other.beganAt - beganAt) <= window.toNanos()), TWICE);
+            pod.ifPresentOrElse(
+                    it -> cronJobs.commandStarted(it, now),
+                    () -> check(started.stream().noneMatch(this::sharesWindow), TWICE));
             started.add(this);
             if (age().toSeconds() > 120) {
                 endings.add("started two ticks late");
             }
-            unwritten.ifPresent(run -> call.add(() -> runs.put(run.term().number(), run)));
+            unwritten.ifPresent(run -> call.add(() -> runs.add(run)));
             jobEndsAt = Optional.of(now + random.nextLong(random.nextInt(4) == 0 ? 100 * SECOND : 5 * SECOND));
+        }
+
+        private boolean sharesWindow(Invocation other) {
+            return Math.abs(other.beganAt - beganAt) <= window.toNanos();
         }
 
         private void store(Term runTerm, RunResult result) {
             if (isDatabaseUp()) {
-                boolean finished = result instanceof RunResult.Exited || result instanceof RunResult.TimedOut;
-                runs.computeIfPresent(
-                        runTerm.number(), (_, run) -> with(run, finished ? Status.FINISHED : Status.INTERRUPTED));
+                runs.recordResult(runTerm, result);
                 if (now - resultPendingSince.orElseThrow() > 15 * SECOND && isHeld(runTerm.number())) {
                     endings.add("recorded after a ride-through");
                 }
@@ -354,6 +362,7 @@ final class JobSimulation {
                     switch (ending) {
                         case JobEnding.Ran ran -> ran.result().getClass().getSimpleName();
                         case JobEnding.Skipped skipped -> skipped.reason().name();
+                        case JobEnding.Shared shared -> "shared " + shared.run().status();
                         default -> ending.getClass().getSimpleName();
                     });
             check(started.contains(this) ? ending instanceof JobEnding.Ran : !isExit(ending), "misreported its run");
@@ -363,10 +372,15 @@ final class JobSimulation {
             if (ending instanceof JobEnding.Skipped skipped && skipped.reason() == SkipReason.DUPLICATE) {
                 skipQuietly();
             }
-            gone = true;
+            exit(Optional.of(ending));
             if (holder.equals(Optional.of(this)) && isDatabaseUp()) {
                 holder = Optional.empty();
             }
+        }
+
+        private void exit(Optional<JobEnding> ending) {
+            gone = true;
+            pod.flatMap(it -> cronJobs.podEnded(it, ending, now)).ifPresent(JobSimulation.this::addPod);
         }
 
         private static boolean isExit(JobEnding ending) {

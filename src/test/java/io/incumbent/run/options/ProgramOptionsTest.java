@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,13 @@ class ProgramOptionsTest {
                         RestartMode.NEVER,
                         false,
                         Optional.of(new JobOptions(
-                                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, false)),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                false,
+                                false,
+                                Optional.empty())),
                         true,
                         DaemonOptions.DEFAULT));
     }
@@ -89,8 +96,37 @@ class ProgramOptionsTest {
                         Optional.of(Duration.ofMinutes(5)),
                         Optional.of(new Recurrence.Interval(Duration.ofDays(1))),
                         true,
-                        true));
+                        true,
+                        Optional.empty()));
         assertThat(options.killMode()).isEqualTo(KillMode.MIXED);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            report-29990280        | 2027-01-08T14:00:00Z
+            v1.2-29990000-29990281 | 2027-01-08T14:01:00Z
+            report-manual-x7k      |
+            report-1               |
+            report-20270108        |
+            report-2701081400      |
+            report-29990280-again  |
+            """)
+    void readsScheduledTimeFromNameOfKubernetesJob(String name, Instant scheduledAt) {
+        var job =
+                options("--once --kubernetes-job=" + name + "/0f-1e true").job().orElseThrow();
+
+        assertThat(job.scheduledAt()).isEqualTo(Optional.ofNullable(scheduledAt));
+        assertThat(job.isManual()).isEqualTo(scheduledAt == null);
+    }
+
+    @Test
+    void retentionMustOutlastLatePods() {
+        var job =
+                options("--once --kubernetes-job=report-29990280/0f true").job().orElseThrow();
+
+        assertThat(job.checkRetention(Duration.ofHours(25))).isEmpty();
+        assertThat(job.checkRetention(Duration.ofHours(24)).orElseThrow())
+                .contains("incumbent.history.retention", "25h");
     }
 
     @ParameterizedTest
@@ -152,6 +188,11 @@ class ProgramOptionsTest {
             run --restart --            | No command specified. Example: incumbent run --group bot -- python3 bot.py
             run --timeout 1h a          | --timeout applies only to a job. Add --once.
             run --force a               | --force applies only to a job. Add --once.
+            run --kubernetes-job a/0f a | --kubernetes-job applies only to a job. Add --once.
+            run --once --kubernetes-job report-29990280 a | Specify NAME/UID
+            run --once --kubernetes-job $(NAME)/$(UID) a | batch.kubernetes.io/job-name
+            run --once --kubernetes-job / a | Specify NAME/UID
+            run --once --force --kubernetes-job a/0f a | kubectl create job
             run --once --expect-every 0 a | the job needs --window
             run --once --window 0s a    | '--window': '0s'. Specify a duration from 100
             run --exit-on-failure a     | --exit-on-failure changes what --restart does. Add --restart.

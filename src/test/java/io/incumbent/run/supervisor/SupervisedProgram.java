@@ -204,7 +204,13 @@ final class SupervisedProgram implements AutoCloseable {
             boolean stdin = "inherit".equals(System.getenv("INPUT"));
             var job = Optional.ofNullable(System.getenv("ONCE"))
                     .map(_ -> new JobOptions(
-                            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), stdin, false));
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            stdin,
+                            false,
+                            Optional.empty()));
             var killMode = System.getenv("MIXED") == null ? KillMode.CONTROL_GROUP : KillMode.MIXED;
             return new ProgramOptions(
                     List.of("true"),
