@@ -8,7 +8,7 @@ import io.incumbent.app.startup.StartupSettings;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.os.HostTimeZone;
 import io.incumbent.platform.os.Kernel;
-import io.incumbent.platform.os.ProcessTitle;
+import io.incumbent.platform.os.StartupMemory;
 import io.incumbent.run.ProgramSignals;
 import io.incumbent.run.options.JobOptions;
 import io.incumbent.run.options.ProgramOptions;
@@ -32,7 +32,7 @@ final class RunCommand {
         if (PortableLayout.current().isPresent()) {
             // A portable copy runs in the program's image, whose scripts and probes may look for the program with
             // pgrep -f. This process has the program in its arguments, so erase them to prevent a match.
-            ProcessTitle.erase(raw.subList(1, raw.size()));
+            StartupMemory.eraseArguments(raw.subList(1, raw.size()));
         }
         try {
             options.validate();

@@ -8,7 +8,6 @@ import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.process.CommandLineException;
-import io.incumbent.run.process.ProgramDirectory;
 import io.incumbent.run.process.ProgramEnvironment;
 import io.incumbent.run.supervisor.ProcessTree;
 import io.incumbent.run.supervisor.ProgramProcess;
@@ -47,21 +46,14 @@ final class HealthCommandRunner {
             return Optional.empty();
         }
         var options = program.get();
-        var environment = ProgramEnvironment.ofThisProcess(options.passSettings());
         return Optional.of(new ProgramProbes(
                 options.daemon().healthCommand(),
                 options.daemon().probes(),
-                (command, input, timeout) ->
-                        run(new Command(command, input, environment, options.directory(), timeout)),
+                (command, input, timeout) -> run(new Command(command, input, options, timeout)),
                 vertx));
     }
 
-    private record Command(
-            List<String> arguments,
-            String input,
-            ProgramEnvironment environment,
-            ProgramDirectory directory,
-            Duration timeout) {}
+    private record Command(List<String> arguments, String input, ProgramOptions program, Duration timeout) {}
 
     /** Sets the program to check and its variables. Must be called before each start of the program. */
     void setTarget(ProgramProcess program, Map<String, String> variables) {
@@ -86,10 +78,10 @@ final class HealthCommandRunner {
     private Probe.Result execute(Command command, Target target, CommandOutput output)
             throws IOException, InterruptedException {
         var builder = new ProcessBuilder(command.arguments());
-        command.environment().applyTo(builder.environment());
+        ProgramEnvironment.ofThisProcess(command.program().passSettings()).applyTo(builder.environment());
         builder.environment().putAll(target.variables());
         // If the directory is missing, the command inherits Incumbent's, because the program may still be healthy.
-        command.directory().asFile().ifPresent(directory -> {
+        command.program().directory().asFile().ifPresent(directory -> {
             builder.directory(directory);
             builder.environment().put("PWD", directory.getPath());
         });

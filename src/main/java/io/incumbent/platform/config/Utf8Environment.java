@@ -1,6 +1,7 @@
 package io.incumbent.platform.config;
 
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.os.StartupMemory;
 import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceFactory;
 import io.smallrye.config.EnvConfigSource;
@@ -26,7 +27,7 @@ public final class Utf8Environment implements ConfigSourceFactory {
         if (!Kernel.hasDecodingErrors(System.getenv())) {
             return System.getenv();
         }
-        return Kernel.readProcSelf("environ", StandardCharsets.UTF_8).stream()
+        return StartupMemory.variables(StandardCharsets.UTF_8).stream()
                 .map(variable -> variable.split("=", 2))
                 .filter(pair -> pair.length == 2)
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));

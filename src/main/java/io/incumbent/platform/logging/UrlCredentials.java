@@ -68,7 +68,7 @@ public final class UrlCredentials {
     }
 
     /** Returns each password, and what a parser may make of it: without backslashes, or cut off at a delimiter. */
-    static Stream<String> passwords(String urls) {
+    public static Stream<String> passwords(String urls) {
         var inUserInfo = find(urls).stream()
                 .flatMap(range -> Stream.of(range, withRestOfQuery(urls, range)))
                 .map(range -> urls.substring(range.start(), range.end()).split(":", 2))

@@ -66,7 +66,7 @@ public final class Kernel {
         }
     }
 
-    /** Reads {@code cmdline} or {@code environ} in {@code /proc/self} without the JVM's locale-dependent decoding. */
+    /** Reads a list in {@code /proc/self} without locale-dependent decoding. See also {@link StartupMemory}. */
     public static List<String> readProcSelf(String name, Charset charset) {
         try (var file = new FileInputStream("/proc/self/" + name)) {
             return splitNulTerminated(new String(file.readAllBytes(), charset));

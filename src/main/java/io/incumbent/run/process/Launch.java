@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.SignalState;
+import io.incumbent.platform.os.StartupMemory;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public record Launch(
     public static Launch of(List<String> command, Map<String, String> variables, boolean passSettings) {
         var rules = ProgramEnvironment.ofThisProcess(passSettings);
         var environment = new ArrayList<String>();
-        for (var variable : Kernel.readProcSelf("environ", ISO_8859_1)) {
+        for (var variable : StartupMemory.variables(ISO_8859_1)) {
             rules.translate(variable).ifPresent(environment::add);
         }
         var path =

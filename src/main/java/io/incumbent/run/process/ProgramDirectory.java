@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.os.Descriptors;
-import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.os.StartupMemory;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public record ProgramDirectory(Optional<String> path) {
     /** Determines the directory. Later calls return the same result, because the links may have moved by then. */
     public static synchronized ProgramDirectory capture(String program) {
         if (atStartup == null) {
-            var pwd = Kernel.readProcSelf("environ", ISO_8859_1).stream()
+            var pwd = StartupMemory.variables(ISO_8859_1).stream()
                     .filter(variable -> variable.startsWith(PWD))
                     .map(variable -> variable.substring(PWD.length()))
                     .findFirst();

@@ -2,15 +2,29 @@ package io.incumbent.run.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProgramEnvironmentTest {
 
+    private static final Set<String> CREDENTIALS = Set.of("DATABASE_URL", "quarkus.redis.password");
+
     @ParameterizedTest
     @CsvSource({
         "false, false, incumbent.sources.my-shop.secret=1, ''",
         "false, false, QUARKUS_REDIS_PASSWORD=1, ''",
+        "false, false, incumbent_database_password=1, ''",
+        "false, false, _PROD_INCUMBENT_DATABASE_URL=1, ''",
+        "false, false, %prod.incumbent.database.url=1, ''",
+        "false, false, DATABASE_URL=1, ''",
+        "true, false, DATABASE_URL=1, DATABASE_URL=1",
+        "false, true, PROGRAM:quarkus.redis.password=1, quarkus.redis.password=1",
+        "false, false, MY_INCUMBENT_URL=1, MY_INCUMBENT_URL=1",
+        "false, false, _=/bin/incumbent-run, _=/bin/incumbent-run",
         "false, false, QUARKUS_HTTP_PORT=1, QUARKUS_HTTP_PORT=1",
         "false, false, PROGRAM:A=1, PROGRAM:A=1",
         "true, false, incumbent.sources.my-shop.secret=1, incumbent.sources.my-shop.secret=1",
@@ -18,9 +32,22 @@ class ProgramEnvironmentTest {
         "true, true, PROGRAM:INCUMBENT_QUARKUS_HTTP_PORT=1, INCUMBENT_QUARKUS_HTTP_PORT=1"
     })
     void keepsSettingsFromTheProgram(boolean passSettings, boolean portable, String variable, String expected) {
-        assertThat(new ProgramEnvironment(passSettings, portable)
+        assertThat(new ProgramEnvironment(passSettings, portable, CREDENTIALS)
                         .translate(variable)
                         .orElse(""))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void removesOnlyCredentialsFromJavaOptions() {
+        var environment = new HashMap<>(Map.of(
+                "JAVA_OPTS", "-Xmx1g -Dquarkus.redis.password=it's -Dprice=$1",
+                "JAVA_TOOL_OPTIONS", "\"-Dquarkus.redis.password=a b\" -Dquarkus.redis.password='c d' -Da='b c'",
+                "DATABASE_URL", "postgresql://a:b@db/a"));
+
+        new ProgramEnvironment(false, false, CREDENTIALS).applyTo(environment);
+
+        assertThat(environment)
+                .isEqualTo(Map.of("JAVA_OPTS", "-Xmx1g  -Dprice=$1", "JAVA_TOOL_OPTIONS", "  -Da='b c'"));
     }
 }

@@ -9,6 +9,7 @@ import io.smallrye.config.PropertiesConfigSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -58,6 +59,14 @@ public final class ConfigOption implements ConfigSourceFactory {
     /** Returns the keys and values in the file, or an empty map if there is no {@code --config} option. */
     public static Map<String, String> entries() {
         return read(Utf8Environment.variables()).map(ConfigFile::values).orElse(Map.of());
+    }
+
+    /** Returns the lines of the file's entries as they are written, or an empty list if there is no such file. */
+    public static List<String> lines() {
+        return read(Utf8Environment.variables()).stream()
+                .flatMap(file -> file.entries().stream())
+                .flatMap(entry -> entry.lines().stream())
+                .toList();
     }
 
     @Override
