@@ -33,9 +33,7 @@ export function SignInRequired({subject}: {subject: string}) {
         <p>
           {getToken() && "Your token is no longer valid. "}Sign in with a viewer or operator token to view {subject}.
         </p>
-        <p class="dim">
-          To create a token, add a line with a random secret to the file in the setting incumbent.access.viewers-file.
-        </p>
+        <p class="dim">An administrator can define viewer tokens with the setting incumbent.access.viewers-file.</p>
         <p class="row">
           <ActionButton action={signIn} primary>
             Sign in

@@ -208,6 +208,18 @@ class GroupSelectionTest {
         assertThat(listener.authorizedPaths()).isEmpty();
     }
 
+    /** An instance behind a container's published port does not reveal which database it uses. */
+    @Test
+    void doesNotTrustInstanceThatWithholdsItsDatabase() throws IOException {
+        listener.respond("/leadership", "{\"group\":\"shop\",\"role\":\"leader\",\"trustedForMillis\":1}");
+        var settings = Files.writeString(
+                directory.resolve("database.properties"), "incumbent.database.url=postgresql://127.0.0.1/shop");
+        System.setProperty("quarkus.config.locations", settings.toString());
+
+        assertThat(run("shop", "status").action()).isInstanceOf(Action.VerifyInstance.class);
+        assertOnlyIdentified();
+    }
+
     private void assertOnlyIdentified() {
         assertThat(listener.requests()).containsExactly("GET /leadership");
         assertThat(listener.authorizedPaths()).isEmpty();
