@@ -7,6 +7,7 @@ spec:
   replicas: 2
   strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 100%, maxUnavailable: 0}}
   template:
+    metadata: {labels: {incumbent.io/routing: label}}
     spec:
       terminationGracePeriodSeconds: 150
       automountServiceAccountToken: true
@@ -37,6 +38,7 @@ spec:
             - {name: INCUMBENT_ROUTING, value: label}
             - name: INCUMBENT_KUBERNETES_POD_SELECTOR
               value: app.kubernetes.io/name=orders # Your Deployment's selector
+            - {name: INCUMBENT_KUBERNETES_WORKLOAD_SELECTOR, value: "$(INCUMBENT_KUBERNETES_POD_SELECTOR)"}
             - {name: INCUMBENT_KUBERNETES_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: INCUMBENT_KUBERNETES_POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: INCUMBENT_KUBERNETES_POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}

@@ -1,4 +1,5 @@
-# Lets the leader label its pod, so that the Service routes only to it.
+# Lets the leader label its pod, so that the Service routes only to it. Listing pods also lets the first
+# election wait for those without Incumbent.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: incumbent-leader-label}

@@ -2103,8 +2103,8 @@ components:
           description: The instance ID without its random suffix. Several instances can have the same name.}
         candidacy: {type: string, examples: [standing],
           description: "Whether the instance is eligible for election. One of `standing` (eligible), `draining`
-            (shutting down), `detached` (no application session is ready), `program_missing` (its program cannot be
-            started), `unhealthy` (its application is failing),
+            (shutting down), `adopting` (its workload may have pods without Incumbent), `detached` (no application
+            session is ready), `program_missing` (its program cannot be started), `unhealthy` (its application is failing),
             `backoff` (its application failed recently while it was the leader), `cordoned` or `ineligible`. More values
             may be added."}
         priority: {type: integer, format: int32, examples: [0],
@@ -2122,7 +2122,7 @@ components:
         role: {type: string, examples: [standby],
           description: "One of `leader`, `standby`, `store_error` (it still bids, but keeps failing the check of a
             store), `suspended` (it holds the latest term but could not renew it),
-            `cordoned`, `cooldown`, `ineligible`, `detached`, `program_missing`, `no_work`,
+            `cordoned`, `cooldown`, `ineligible`, `adopting`, `detached`, `program_missing`, `no_work`,
             `unhealthy`, `backoff`, `stopped` or `no_heartbeat`. More
             values may be added."}
         roleLabel: {type: string, examples: [Standby], description: The role as text for display.}

@@ -33,7 +33,7 @@ VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, 
 ON CONFLICT (instance) DO UPDATE SET
        candidacy = CASE WHEN excluded.candidacy = 'draining'
                           OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible',
-                                             'program_missing')
+                                             'program_missing', 'adopting')
                         THEN excluded.candidacy ELSE i.candidacy END,
        handover_message = excluded.handover_message, work = nullif(:work, ''),
        work_started_at = clock_timestamp() - nullif(:work_starting_ms, -1) * interval '1 ms',

@@ -4,6 +4,7 @@ import io.incumbent.api.connection.ServerConnections;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.postgres.LockWatch;
 import io.incumbent.election.redis.RedisStartupCheck;
+import io.incumbent.election.routing.AdoptionCheck;
 import io.incumbent.election.routing.InstanceHealth;
 import io.incumbent.election.routing.Routing;
 import io.incumbent.election.wiring.Coordinator;
@@ -77,6 +78,7 @@ class ServiceLifecycle {
     private final ScheduledSignalsLoop schedules;
     private final Sampler sampler;
     private final Routing routing;
+    private final AdoptionCheck adoption;
     private final InstanceHealth health;
     private final DatabaseSetup database;
     private final ShutdownConfig shutdown;
@@ -104,6 +106,7 @@ class ServiceLifecycle {
             ScheduledSignalsLoop schedules,
             Sampler sampler,
             Routing routing,
+            AdoptionCheck adoption,
             InstanceHealth health,
             DatabaseSetup database,
             ShutdownConfig shutdown,
@@ -127,6 +130,7 @@ class ServiceLifecycle {
         this.schedules = schedules;
         this.sampler = sampler;
         this.routing = routing;
+        this.adoption = adoption;
         this.health = health;
         this.database = database;
         this.shutdown = shutdown;
@@ -190,6 +194,7 @@ class ServiceLifecycle {
             trafficPool.expectNoTraffic();
         }
         routing.start();
+        adoption.start();
         // A handover waits for the successor's readiness probe only if traffic is routed by that probe.
         var readinessTimeout = routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay();
         handover.initialize(new LeaderWork(dispatch, proxy, program, sessions), readinessTimeout);
@@ -282,6 +287,7 @@ class ServiceLifecycle {
             throws InterruptedException {
         boolean wasStarted = markStopping();
         if (wasStarted) {
+            adoption.stop();
             dispatch.stop();
             if (program.isPresent()) {
                 program.get().stop();

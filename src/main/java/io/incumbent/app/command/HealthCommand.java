@@ -75,8 +75,16 @@ public class HealthCommand {
     /** As in the health probe, an instance is healthy even if it is ineligible or fails a store check. */
     private static boolean isHealthy(Role role) {
         return switch (role) {
-            case LEADER, STANDBY, STORE_ERROR, CORDONED, COOLDOWN, INELIGIBLE, NO_WORK, PROGRAM_MISSING, BACKOFF ->
-                true;
+            case LEADER,
+                    STANDBY,
+                    STORE_ERROR,
+                    CORDONED,
+                    COOLDOWN,
+                    INELIGIBLE,
+                    ADOPTING,
+                    NO_WORK,
+                    PROGRAM_MISSING,
+                    BACKOFF -> true;
             case SUSPENDED, DETACHED, UNHEALTHY, STOPPED, NO_HEARTBEAT -> false;
         };
     }

@@ -33,6 +33,7 @@ public final class Eligibility {
     /** What a reason comes from. Each source reports at most one reason, and earlier sources take precedence. */
     public enum Source {
         SHUTDOWN,
+        ADOPTION,
         SESSION,
         PROGRAM,
         APPLICATION,

@@ -9,6 +9,7 @@ public sealed interface Ineligibility {
     default String candidacy() {
         return switch (this) {
             case ShuttingDown _ -> "draining";
+            case Adopting _ -> "adopting";
             case Detached _ -> "detached";
             case ProgramMissing _ -> "program_missing";
             case Unhealthy _, FailedHealthCheck _ -> "unhealthy";
@@ -24,6 +25,7 @@ public sealed interface Ineligibility {
         /** Returns a clause that describes the reason to an operator. */
         default String description() {
             return switch (this) {
+                case Adopting(var problem) -> problem;
                 case Detached _ -> "no application is attached to incumbent.application.socket";
                 case ProgramMissing(var problem) -> "the program cannot be started: " + problem;
                 case Unhealthy(var problem) -> problem;
@@ -36,6 +38,9 @@ public sealed interface Ineligibility {
 
     /** The instance is shutting down. It still bids if it has already accepted a nomination. */
     record ShuttingDown() implements Ineligibility {}
+
+    /** The workload may still have a pod without Incumbent, which would work beside the leader. */
+    record Adopting(String problem) implements ForElection {}
 
     /** The instance accepts application sessions, but none is ready to work. */
     record Detached() implements ForElection {}

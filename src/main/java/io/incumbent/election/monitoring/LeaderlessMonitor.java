@@ -92,7 +92,7 @@ public final class LeaderlessMonitor implements TransitionListener {
             case DATABASE_LOCKED, CANDIDACY, OTHER_DATABASE, IMPOSSIBLE_RECORD, PAUSED, PROMOTION ->
                 Optional.of(new GapReport.Reason(code.toString(), Optional.empty()));
             // LEASE and TERM are normal waits. The rest affect only this instance and do not explain a group's gap.
-            case APPLICATION, OPERATOR, DATABASE, REGISTRATION, RENEWAL, LEASE, TERM -> Optional.empty();
+            case APPLICATION, ADOPTION, OPERATOR, DATABASE, REGISTRATION, RENEWAL, LEASE, TERM -> Optional.empty();
         });
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Describes this instance's pod, for routing modes that write to the Kubernetes API. The Helm chart sets these. */
+/** Describes this instance's pod, for the features that use the Kubernetes API. The Helm chart sets these. */
 @ConfigMapping(prefix = "incumbent.kubernetes")
 public interface KubernetesConfig {
 
@@ -57,6 +57,13 @@ public interface KubernetesConfig {
      * {@code app.kubernetes.io/instance=shop}.
      */
     Optional<String> podSelector();
+
+    /**
+     * The label selector of the Deployment or StatefulSet that owns this instance's pod. If it is set, the group's
+     * first election waits until that workload has no running pod without the label {@code incumbent.io/routing}, so
+     * that adding Incumbent does not start a second copy. It needs permission to list pods.
+     */
+    Optional<String> workloadSelector();
 
     /**
      * The pod port that receives traffic from the Service, for {@code endpointslice} routing. If unset,

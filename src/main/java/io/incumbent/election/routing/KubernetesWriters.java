@@ -13,10 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Supplier;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Creates the clients of the Kubernetes API that the configured routing mode needs. */
+/** Creates the clients of the Kubernetes API that the configured routing mode and the adoption check need. */
 @Singleton
 final class KubernetesWriters {
 
@@ -58,23 +57,33 @@ final class KubernetesWriters {
         }
         settings.validate();
         var pod = settings.pod();
-        var account = new ServiceAccount(settings.config().credentials());
-        var url = settings.apiUrl();
-        Supplier<ApiServer> api = () -> new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT);
         var services = settings.services();
         var writers = new ArrayList<RoutingWriter>();
         if (settings.mode() == Mode.LABEL) {
-            writers.add(new PodLabelWriter(api.get(), leadership, pod, settings.podSelector()));
+            writers.add(new PodLabelWriter(newClient(), leadership, pod, settings.podSelector()));
         } else {
             for (var service : services) {
                 // A stopping proxy holds requests for the next leader, so its pod stays in the application's Service.
                 boolean keepOnShutdown = hasProxy && service.forApplication();
-                writers.add(new EndpointSliceWriter(api.get(), leadership, settings.slices(service), keepOnShutdown));
+                writers.add(new EndpointSliceWriter(newClient(), leadership, settings.slices(service), keepOnShutdown));
             }
         }
         var inspectors = services.stream()
-                .map(service -> new ServiceInspector(api.get(), settings.mode(), pod, service, purposeByPort))
+                .map(service -> new ServiceInspector(newClient(), settings.mode(), pod, service, purposeByPort))
                 .toList();
-        return Optional.of(new Clients(List.copyOf(writers), new EventRecorder(api.get(), pod, identity), inspectors));
+        return Optional.of(
+                new Clients(List.copyOf(writers), new EventRecorder(newClient(), pod, identity), inspectors));
+    }
+
+    /** Returns empty if no adoption check is configured. */
+    Optional<WorkloadPods> workloadPods() {
+        return settings.config()
+                .workloadSelector()
+                .map(selector -> new WorkloadPods(newClient(), settings.pod(), selector));
+    }
+
+    private ApiServer newClient() {
+        var account = new ServiceAccount(settings.config().credentials());
+        return new ApiServer(vertx, settings.apiUrl(), settings.pod().namespace(), account, ApiServer.DEFAULT_TIMEOUT);
     }
 }

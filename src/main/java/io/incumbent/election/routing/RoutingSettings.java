@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and validates the settings that the configured routing mode requires.
+ * Reads and validates the settings that the configured routing mode and the adoption check require.
  *
  * @param environment looks up environment variables, in which Kubernetes provides the address of its API server
  */
@@ -138,7 +138,9 @@ public record RoutingSettings(
     }
 
     private ConfigurationException modeRequires(String requirement) {
-        return new ConfigurationException(
-                "incumbent.routing is " + mode.name().toLowerCase(Locale.ROOT) + ", which requires " + requirement);
+        var cause = mode == Mode.READINESS
+                ? KEY_PREFIX + "workload-selector is set"
+                : "incumbent.routing is " + mode.name().toLowerCase(Locale.ROOT);
+        return new ConfigurationException(cause + ", which requires " + requirement);
     }
 }

@@ -21,5 +21,10 @@
  * forward the application's requests. It removes itself only at the end of a shutdown without a successor.
  *
  * <p>{@code ServiceMonitor} warns about a Service that cannot work.
+ *
+ * <h2>Adoption</h2>
+ *
+ * <p>A rollout that adds Incumbent to a workload starts the new pods while the old ones still work. {@code AdoptionGate}
+ * keeps the instance from bidding until those are gone.
  */
 package io.incumbent.election.routing;

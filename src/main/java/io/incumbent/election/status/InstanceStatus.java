@@ -54,6 +54,8 @@ public record InstanceStatus(
         /** The instance is temporarily ineligible because an operator made it step down. */
         COOLDOWN("Cooldown"),
         INELIGIBLE("Ineligible"),
+        /** The instance's workload may still have a pod without Incumbent. */
+        ADOPTING("Waiting for pods without Incumbent to stop"),
         /** The instance accepts application sessions, but none is ready to work. */
         DETACHED("Waiting for its application"),
         /** The instance has neither a program nor a session socket, although a live member has one. It bids last. */

@@ -61,6 +61,7 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
                             STORE_ERROR,
                             CORDONED,
                             COOLDOWN,
+                            ADOPTING,
                             DETACHED,
                             NO_WORK,
                             PROGRAM_MISSING,

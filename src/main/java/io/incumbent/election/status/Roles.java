@@ -167,6 +167,7 @@ public final class Roles {
                 yield row.storeError().isPresent() ? Role.STORE_ERROR : Role.STANDBY;
             }
             case "cordoned" -> Role.CORDONED;
+            case "adopting" -> Role.ADOPTING;
             case "detached" -> Role.DETACHED;
             case "program_missing" -> Role.PROGRAM_MISSING;
             case "unhealthy" -> Role.UNHEALTHY;

@@ -118,6 +118,9 @@ record StandbyFindings(List<InstanceStatus> instances) {
         if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
             return Optional.of("Uncordon an instance, or start another one.");
         }
+        if (hasRole(Role.ADOPTING)) {
+            return Optional.of("Wait for the rollout to finish. If it has, read the instance's log.");
+        }
         if (hasRole(Role.PROGRAM_MISSING)) {
             return Optional.of("Restore the program. The instance's log names the file that is missing.");
         }

@@ -18,6 +18,8 @@ public record Wait(Code code, String detail, Optional<Duration> remaining) {
         REGISTRATION,
         /** The application is unhealthy or has no session. */
         APPLICATION,
+        /** The workload may still have a pod without Incumbent. */
+        ADOPTION,
         OPERATOR,
         PAUSED,
         /** This instance holds the term, but its validity period has expired. */

@@ -175,6 +175,7 @@ public final class WaitDiagnosis implements TransitionListener {
         return eligibility.current().forElection().flatMap(reason -> switch (reason) {
             case Ineligibility.Unhealthy _, Ineligibility.Detached _, Ineligibility.ProgramMissing _ ->
                 indefiniteWait(Code.APPLICATION, reason.description());
+            case Ineligibility.Adopting _ -> indefiniteWait(Code.ADOPTION, reason.description());
             case Ineligibility.ByOperator _ -> indefiniteWait(Code.OPERATOR, reason.description());
         });
     }

@@ -16,6 +16,7 @@ class MutantFragmentTest {
         mutants.addAll(HandoverEnumerationTest.MUTANTS.keySet());
         mutants.add(PrecedenceTest.RESTARTS_WAIT);
         mutants.addAll(InstanceWithoutWorkTest.MUTANTS);
+        mutants.addAll(AdoptionGateTest.MUTANTS);
         mutants.addAll(SupervisorSimulationTest.MUTANTS);
 
         assertAll(mutants.stream().<Executable>map(mutant -> mutant::locate));

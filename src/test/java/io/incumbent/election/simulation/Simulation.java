@@ -93,6 +93,15 @@ final class Simulation implements AutoCloseable {
         return simulation;
     }
 
+    /** Creates a group that has never had a leader, and has no running instance. */
+    static Simulation empty(LeaseModes.Mode mode, Workload workload, RandomGenerator random) {
+        var setup = Setup.of(mode, 0);
+        var simulation =
+                new Simulation(random, setup.parameters(PlantedBug.NONE), Trace.SILENT, Optional.of(setup), workload);
+        simulation.instances.getFirst().crash();
+        return simulation;
+    }
+
     private Simulation(
             RandomGenerator random,
             SimulationParameters parameters,
