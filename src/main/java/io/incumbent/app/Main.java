@@ -7,6 +7,7 @@ import io.incumbent.app.command.GroupsCommand;
 import io.incumbent.app.command.HealthCommand;
 import io.incumbent.app.command.MigrateCommand;
 import io.incumbent.app.command.RetireCommand;
+import io.incumbent.app.command.SettingsTestCommand;
 import io.incumbent.app.startup.ConsoleSetup;
 import io.incumbent.app.startup.DnsCache;
 import io.incumbent.app.startup.ExitMessage;
@@ -118,6 +119,7 @@ public final class Main {
                 Launcher.runCommand(RunMode.MIGRATE, MigrateCommand.class, MigrateCommand::run, Main::exit);
             }
             case Action.Check options -> CheckCommand.launch(options);
+            case Action.TestSettings() -> SettingsTestCommand.launch();
             case Action.QueryDatabase(var command) -> {
                 StartupSettings.prepareToStart();
                 StartupSettings.logToStandardError();

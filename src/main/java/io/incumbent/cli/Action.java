@@ -31,6 +31,9 @@ public sealed interface Action {
     /** Checks the configuration, the stores and the delivery targets. */
     record Check(boolean json, boolean showDefaults) implements Action {}
 
+    /** Validates the settings without contacting a store, for {@code incumbent smoke-test settings}. */
+    record TestSettings() implements Action {}
+
     /** Runs a command through PostgreSQL, because no local instance of the group serves HTTP. */
     record QueryDatabase(ToIntFunction<ElectionDatabase> command) implements Action {}
 

@@ -177,6 +177,9 @@ final class Dispatcher {
     }
 
     private Action smokeTest(Invocation invocation) {
+        if (invocation.arguments().equals(List.of("settings"))) {
+            return new Action.TestSettings(); // This is the only smoke test that needs Quarkus.
+        }
         var variables = new HashMap<>(ConfigOption.entries());
         variables.putAll(environment);
         return new Action.Exit(

@@ -1,93 +1,78 @@
 package io.incumbent.cli.smoke;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
+import java.util.Optional;
 
-/** Collects the failures of the new version's work, from its instances, the history and container restarts. */
+/**
+ * Counts the failures of the new version's work, from the failure counts of its instances and the restarts of its
+ * containers. Both are needed, because an instance's count starts over when its container restarts, and a program that
+ * restarts in place leaves no trace in its pod.
+ */
 final class NewVersionFailures {
-
-    private static final Set<String> FAILURE_REASONS = Set.of("failed", "detached", "unhealthy", "exited", "crashed");
 
     /** Covers the time between the start of a rollout and the start of the check, which Helm spends waiting. */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
-    /** The pod of each instance that was seen. Names would be ambiguous, because a StatefulSet reuses them. */
-    private final Map<String, String> podUidByInstance = new HashMap<>();
+    /** The keys are UIDs. Names would be ambiguous, because a StatefulSet reuses them. */
+    private final Map<String, PodFailures> pods = new HashMap<>();
 
-    // The counters at the previous poll. Only an increase between two polls happened during the check.
-    private final Map<Long, Integer> leaderRestartsByTerm = new HashMap<>();
-    private final Map<String, Long> failureCountByInstance = new HashMap<>();
-
-    private long reportedCount;
+    private final List<String> duringCheck = new ArrayList<>();
+    private Optional<String> beforeCheck = Optional.empty();
     private boolean anyFailed;
 
-    // Descriptions of failures, oldest first. They are sets, because every poll returns the same terms again.
-    private final Set<String> failuresDuringCheck = new LinkedHashSet<>();
-    private final Set<String> recentFailedTerms = new LinkedHashSet<>();
+    /** The counters of one pod. Only an increase between two polls happened during the check. */
+    private static final class PodFailures {
 
-    /** The newest ended term in the first history that was read. */
-    private OptionalLong lastTermEndedBeforeCheck = OptionalLong.empty();
+        private Replica previous;
+        private Optional<Long> previousCount = Optional.empty();
+        private long reported;
+        private long restarts;
 
-    /**
-     * Takes a replica of the new version. Records the failures that it reports, and restarts in the leader's pod.
-     * Without a session, a crash of the application does not end the term, so only the restart shows it.
-     */
+        PodFailures(Replica first) {
+            previous = first;
+        }
+
+        /** One failure often shows in both counters, and not always in the same poll. */
+        long total() {
+            return Math.max(reported, restarts);
+        }
+
+        void update(Replica replica) {
+            var pod = replica.pod();
+            int instanceRestarts = pod.instanceRestarts() - previous.pod().instanceRestarts();
+            // A sidecar of a standby may restart while it waits for something else, which does not affect the work.
+            restarts += previous.isLeader() ? pod.restarts() - previous.pod().restarts() : instanceRestarts;
+            if (replica.responded()) {
+                long count = replica.failureCount();
+                reported += previousCount
+                        .map(before -> count >= before ? count - before : count)
+                        .orElse(0L);
+                previousCount = Optional.of(count);
+            }
+            previous = replica;
+        }
+    }
+
+    /** Takes a replica of the new version, whether or not its instance has responded. */
     void observe(Replica replica) {
         var pod = replica.pod();
-        podUidByInstance.put(replica.instance(), pod.uid());
         anyFailed |= replica.failureCount() > 0 || pod.restarts() > 0;
-        var previousCount = failureCountByInstance.put(replica.instance(), replica.failureCount());
-        if (previousCount != null) {
-            reportedCount += replica.failureCount() - previousCount;
+        var failures = pods.computeIfAbsent(pod.uid(), _ -> new PodFailures(replica));
+        long known = failures.total();
+        failures.update(replica);
+        for (long i = known; i < failures.total(); i++) {
+            duringCheck.add(describe(replica));
         }
-        if (replica.isLeader()) {
-            var previousRestarts = leaderRestartsByTerm.put(replica.leaderTerm(), pod.restarts());
-            if (previousRestarts != null && previousRestarts < pod.restarts()) {
-                failuresDuringCheck.add(
-                        "a container of pod " + pod.name() + " restarted (restart " + pod.restarts() + ")");
-            }
+        boolean isRecentPod = replica.state()
+                .filter(state -> pod.createdAt().plus(RECENT).isAfter(state.asOf()))
+                .isPresent();
+        if (isRecentPod && (replica.failureCount() > 0 || pod.instanceRestarts() > 0)) {
+            beforeCheck = Optional.of(describe(replica));
         }
-    }
-
-    /** Records failed terms. Pods that are being deleted do not count, because their applications detach on purpose. */
-    void observeHistory(JsonNode history, List<ReleasePod> newPods, Instant now) {
-        var ended = history.valueStream()
-                .filter(entry -> entry.hasNonNull("whyLost"))
-                .toList();
-        long baseline = lastTermEndedBeforeCheck.orElseGet(() -> ended.stream()
-                .mapToLong(entry -> entry.path("term").asLong())
-                .max()
-                .orElse(0));
-        lastTermEndedBeforeCheck = OptionalLong.of(baseline);
-        for (var entry : ended.reversed()) {
-            var podUid = podUidByInstance.get(entry.path("instance").asText());
-            if (FAILURE_REASONS.contains(entry.path("whyLost").asText())
-                    && newPods.stream().anyMatch(pod -> pod.uid().equals(podUid))) {
-                if (entry.path("term").asLong() > baseline) {
-                    failuresDuringCheck.add(describe(entry));
-                }
-                if (Instant.parse(entry.path("to").asText()).plus(RECENT).isAfter(now)) {
-                    recentFailedTerms.add(describe(entry));
-                }
-            }
-        }
-    }
-
-    boolean runsNewVersion(String instance) {
-        return podUidByInstance.containsKey(instance);
-    }
-
-    /** Returns how many failures the instances have reported during the check, whether or not they ended a term. */
-    long reportedCount() {
-        return reportedCount;
     }
 
     /** Returns whether a replica of the new version has ever reported a failure or had a container restarted. */
@@ -95,22 +80,20 @@ final class NewVersionFailures {
         return anyFailed;
     }
 
-    /** Returns the terms that failed during the check, and the restarts in the leader's pod. */
-    List<String> failuresDuringCheck() {
-        return List.copyOf(failuresDuringCheck);
+    /** Returns a description of each failure during the check, oldest first. */
+    List<String> duringCheck() {
+        return List.copyOf(duringCheck);
     }
 
-    /** Returns the terms that failed during the check or shortly before it. */
-    List<String> recentFailedTerms() {
-        return List.copyOf(recentFailedTerms);
+    /** Returns the latest failure during the check, or else one of a pod that was created shortly before it. */
+    Optional<String> latest() {
+        return duringCheck.isEmpty() ? beforeCheck : Optional.of(duringCheck.getLast());
     }
 
-    private static String describe(JsonNode entry) {
-        var detail =
-                entry.hasNonNull("lostDetail") ? ": " + entry.path("lostDetail").asText() : "";
-        return LogText.excerpt("term " + entry.path("term").asText() + " on "
-                + entry.path("hostname").asText() + " ended after "
-                + entry.path("seconds").asLong() + " s ("
-                + entry.path("whyLost").asText() + detail + ")");
+    private static String describe(Replica replica) {
+        var pod = replica.pod();
+        return pod.lastExit()
+                .map(exit -> "in pod " + pod.name() + ", " + exit)
+                .orElse("the work failed in pod " + pod.name());
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.platform.logging.LogText;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -20,6 +21,10 @@ record ReleasePod(JsonNode json) {
 
     String uid() {
         return json.at("/metadata/uid").asText();
+    }
+
+    Instant createdAt() {
+        return Instant.parse(json.at("/metadata/creationTimestamp").asText());
     }
 
     /** Returns the revision of the Deployment or StatefulSet that the pod was created from. */
@@ -49,9 +54,27 @@ record ReleasePod(JsonNode json) {
     }
 
     int restarts() {
-        return containers()
+        return countRestarts(containers());
+    }
+
+    /** Incumbent runs in the pod's only regular container. The application's other containers are sidecars. */
+    int instanceRestarts() {
+        return countRestarts(json.at("/status/containerStatuses").valueStream());
+    }
+
+    private static int countRestarts(Stream<JsonNode> containers) {
+        return containers
                 .mapToInt(container -> container.path("restartCount").asInt())
                 .sum();
+    }
+
+    /** Describes how a container that has been restarted ended. */
+    Optional<String> lastExit() {
+        return containers()
+                .filter(container -> container.path("lastState").has("terminated"))
+                .map(container -> "container " + container.path("name").asText() + " exited with code "
+                        + container.at("/lastState/terminated/exitCode").asInt())
+                .findFirst();
     }
 
     Optional<String> unreadyContainer() {

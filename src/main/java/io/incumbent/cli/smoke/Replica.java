@@ -1,81 +1,72 @@
 package io.incumbent.cli.smoke;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.election.WorkState;
-import io.incumbent.platform.logging.LogText;
 import java.io.IOException;
 import java.util.Optional;
 
 /**
  * A pod of the new version, and what its instance reports.
  *
- * @param status the leadership status, or a missing node if the request failed
+ * @param state empty if the request failed
  * @param canTakeOver whether the instance is an available standby
  */
-record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<String> requestError) {
+record Replica(ReleasePod pod, Optional<InstanceState> state, boolean canTakeOver, Optional<String> requestError) {
 
-    static Replica query(ReleasePod pod, HttpConnector http, int port) {
+    static Replica query(ReleasePod pod, HttpConnector http, int port) throws SmokeTestFailure {
         try {
             var url = pod.url(port, "/follower");
             var response = http.get(url);
-            var status = response.json();
-            if (!status.has("role")) {
+            if (!response.json().has("role")) {
                 throw new IOException("GET " + url + " returned HTTP " + response.excerpt());
             }
-            return new Replica(pod, status, response.status() == 200, Optional.empty());
+            var state = InstanceState.parse(response.json());
+            return new Replica(pod, Optional.of(state), response.status() == 200, Optional.empty());
         } catch (IOException e) {
-            return new Replica(pod, MissingNode.getInstance(), false, Optional.of(String.valueOf(e.getMessage())));
+            return new Replica(pod, Optional.empty(), false, Optional.of(String.valueOf(e.getMessage())));
         }
     }
 
     boolean responded() {
-        return requestError.isEmpty();
-    }
-
-    String instance() {
-        return status.path("instance").asText();
+        return state.isPresent();
     }
 
     boolean isLeader() {
-        return status.hasNonNull("term");
+        return state.filter(InstanceState::isLeader).isPresent();
     }
 
     /** Returns the term of the leader that this instance knows of, or 0 if there is none. */
     long leaderTerm() {
-        return status.path("term").asLong(status.at("/leader/term").asLong());
+        return state.map(InstanceState::leaderTerm).orElse(0L);
     }
 
-    String leaderInstance() {
-        return LogText.sanitizeValue(status.at("/leader/instance").asText());
-    }
-
+    /** A leader that has no program, session or health check works for its whole term. */
     boolean isWorking() {
         return isLeader()
-                && workState().equals(WorkState.RUNNING.key())
-                && healthProblem().isEmpty()
+                && (work().isEmpty() || workIs(WorkState.RUNNING))
                 && pod.unreadyContainer().isEmpty();
     }
 
-    /** If an instance reports no work state, its application is assumed to run for the whole term. */
-    private String workState() {
-        return status.path("work").path("state").asText(WorkState.RUNNING.key());
+    private Optional<InstanceState.Work> work() {
+        return state.flatMap(InstanceState::work);
+    }
+
+    private boolean workIs(WorkState expected) {
+        return work().filter(work -> work.is(expected)).isPresent();
     }
 
     /** Returns whether the leader's program is about to run, for example after it has exited in order to restart. */
     boolean isBetweenRuns() {
-        return isLeader()
-                && (workState().equals(WorkState.STOPPED.key()) || workState().equals(WorkState.STARTING.key()));
+        return isLeader() && (workIs(WorkState.STOPPED) || workIs(WorkState.STARTING));
     }
 
     long failureCount() {
-        return status.path("work").path("failureCount").asLong();
+        return work().map(InstanceState.Work::failureCount).orElse(0L);
     }
 
     /** Returns whether the status of the group says that its work is failing. */
     boolean reportsFailingGroup() {
-        return status.path("work").path("failing").asBoolean();
+        return work().filter(InstanceState.Work::failing).isPresent();
     }
 
     /** A Ready pod counts even if it cannot take over, because an operator may have made its instance ineligible. */
@@ -88,46 +79,35 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
 
     /** A failed health check counts only on the leader, because a standby's application may still be starting. */
     boolean isFailing() {
-        return pod.containerError().isPresent()
-                || (isLeader() && healthProblem().isPresent());
+        return pod.containerError().isPresent() || (isLeader() && workIs(WorkState.FAILED));
     }
 
     /** Returns a value that changes if a container restarts or the work fails between two polls. */
     String incarnation() {
-        var failureMarker = isLeader()
-                ? Long.toString(failureCount())
-                : status.at("/application/since").asText();
-        return instance() + " " + pod.restarts() + " " + failureMarker;
-    }
-
-    /** Reads {@code detail}, which shows a single failed check; {@code healthy} changes only after several. */
-    private Optional<String> healthProblem() {
-        return Optional.of(status.at("/application/detail").asText("healthy"))
-                .filter(detail -> !detail.equals("healthy"))
-                .map(detail -> "the application's health check fails (" + LogText.excerpt(detail) + ")");
+        return pod.restarts() + " " + failureCount();
     }
 
     /** Explains why this replica is not working. */
     String describe() {
         return "pod " + pod.name() + ": "
-                + pod.containerError()
-                        .or(() -> requestError)
-                        .or(this::healthProblem)
-                        .orElseGet(this::describeRole);
+                + pod.containerError().or(() -> requestError).orElseGet(this::describeRole);
     }
 
     private String describeRole() {
         if (isLeader()) {
+            if (workIs(WorkState.FAILED)) {
+                return "it is the leader, and its health check fails";
+            }
             return pod.unreadyContainer()
                     .map(name -> "container " + name + " is not ready")
-                    .orElse("it is the leader, and its work is " + workState());
-        }
-        if (status.hasNonNull("waitingFor")) {
-            return LogText.excerpt(status.at("/waitingFor/detail").asText());
+                    .or(() -> work().map(work -> "it is the leader, and its work is " + work.state()))
+                    .orElse("it is the leader");
         }
         if (!canTakeOver) {
             return "it cannot take over (check that the application has attached and that the instance is eligible)";
         }
-        return leaderTerm() == 0 ? "there is no leader" : "the leader is still " + leaderInstance();
+        return leaderTerm() == 0
+                ? "there is no leader (run 'incumbent status' in the pod for the reason)"
+                : "another pod is the leader of term " + leaderTerm();
     }
 }

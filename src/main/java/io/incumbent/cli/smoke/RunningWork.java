@@ -1,9 +1,7 @@
 package io.incumbent.cli.smoke;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.election.WorkState;
 import io.incumbent.platform.logging.DurationText;
-import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
@@ -34,20 +32,18 @@ final class RunningWork {
      *
      * @throws IOException if the work is not running, or if it is too early to tell
      */
-    void require(JsonNode leader) throws IOException {
-        var work = leader.path("work");
-        if (!work.hasNonNull("state")) {
+    void require(InstanceState leader) throws IOException {
+        if (leader.work().isEmpty()) {
             return;
         }
-        var state = work.path("state").asText();
-        var run =
-                new Run(leader.path("term").asLong(), work.path("failureCount").asLong());
+        var work = leader.work().get();
+        var run = new Run(leader.leaderTerm(), work.failureCount());
         var advice = " (failures on this instance: " + run.failureCount() + "). Run 'incumbent status' for details.";
-        if (!state.equals(WorkState.RUNNING.key())) {
+        if (!work.is(WorkState.RUNNING)) {
             observation = Optional.empty();
-            throw new IOException("the leader's work is " + LogText.sanitizeValue(state) + advice);
+            throw new IOException("the leader's work is " + work.state() + advice);
         }
-        if (work.path("failing").asBoolean()) {
+        if (work.failing()) {
             throw new IOException("the work keeps failing, and has not recovered yet" + advice);
         }
         var current = observation

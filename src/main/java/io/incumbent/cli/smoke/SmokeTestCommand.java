@@ -1,6 +1,5 @@
 package io.incumbent.cli.smoke;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.platform.kubernetes.ServiceAccount;
@@ -19,8 +18,8 @@ import java.util.Optional;
  * of a Helm release from a client's point of view, and prints either {@code passed: ...} to standard output or {@code
  * failed: ...} to standard error. The exit code is 0 on success, 1 on failure, and 2 if the settings are invalid.
  *
- * <p>{@code one-endpoint} needs permission to list EndpointSlices, and {@code failover} needs permission to delete
- * pods. Both use {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}, which Kubernetes sets. The two
+ * <p>{@code one-endpoint} needs permission to list EndpointSlices, and {@code failover} also needs permission to
+ * delete pods. Both use {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}, which Kubernetes sets. The two
  * webhook tests need no service account. Each of them stores one signal with a key that starts with
  * {@code smoke-test-}, which is delivered like any other signal.
  */
@@ -42,17 +41,11 @@ public final class SmokeTestCommand {
         this.err = err;
     }
 
-    private record Leader(String instance, String hostname, long term) {
-        static Leader of(JsonNode leader) {
-            return new Leader(
-                    LogText.sanitizeValue(leader.path("instance").asText()),
-                    LogText.sanitizeValue(leader.path("hostname").asText()),
-                    leader.path("term").asLong());
-        }
+    /** The only pod that the Service routes to, and what the leader has reported through the Service. */
+    private record Leader(String pod, InstanceState state) {
 
-        @Override
-        public String toString() {
-            return instance + " (term " + term + ")";
+        long term() {
+            return state.leaderTerm();
         }
     }
 
@@ -82,7 +75,8 @@ public final class SmokeTestCommand {
                         UpgradeCheck.POLL_INTERVAL, new UpgradeCheck(settings, kubernetes(), http, System::nanoTime));
             default ->
                 throw new ConfigurationException("unknown smoke test " + LogText.quoted(name)
-                        + ". Specify one of one-endpoint, signed-signal, unsigned-signal, failover, upgrade.");
+                        + ". Specify one of one-endpoint, signed-signal, unsigned-signal, failover, upgrade,"
+                        + " settings.");
         };
     }
 
@@ -92,58 +86,52 @@ public final class SmokeTestCommand {
 
     /** Verifies that the Service routes to exactly one pod, the verified leader, and that its work is running. */
     private String testOneEndpoint(KubernetesApi kubernetes, Retry retry) throws SmokeTestFailure {
-        var service = settings.service();
         var work = new RunningWork(settings.timeout(), System::nanoTime);
         return retry.untilDeadline(() -> {
-            var ready = kubernetes.readyEndpoints(service);
-            if (ready.size() != 1) {
-                throw new IOException("the Service " + service + " has " + ready.size() + " ready endpoints " + ready
-                        + (ready.isEmpty() ? ". Check waitingFor in GET /leadership on any instance." : ""));
-            }
-            var leader = get("leader");
-            work.require(leader);
-            return "the Service " + service + " has one ready endpoint, "
-                    + ready.iterator().next() + ", and GET /leader returns HTTP 200 with term "
-                    + leader.path("term").asText();
+            var leader = findLeader(kubernetes);
+            work.require(leader.state());
+            return "the Service " + settings.service() + " has one ready endpoint, " + leader.pod()
+                    + ", and GET /leader returns HTTP 200 with term " + leader.term();
         });
     }
 
-    /** Deletes the leader's pod, and verifies that the Service then routes to a new leader with a higher term. */
+    /** Deletes the leader's pod, and verifies that the Service then routes to a leader with a higher term. */
     private String testFailover(KubernetesApi kubernetes, Retry retry) throws SmokeTestFailure {
-        var oldLeader = retry.untilDeadline(() -> {
-            var leader = get("leadership").path("leader");
-            if (!leader.isObject()) {
-                throw new IOException("the instance reports no leader");
-            }
-            return Leader.of(leader);
-        });
-        if (!SmokeTestSettings.isValidName(oldLeader.hostname())) {
-            throw new SmokeTestFailure("the leader's hostname is " + LogText.quoted(oldLeader.hostname())
-                    + ", which is not a valid pod name. Leave incumbent.election.hostname unset.");
-        }
+        var oldLeader = retry.untilDeadline(() -> findLeader(kubernetes));
         long deletedAt = System.nanoTime();
         retry.untilDeadline(() -> {
-            kubernetes.deletePod(oldLeader.hostname());
+            kubernetes.deletePod(oldLeader.pod());
             return oldLeader; // Unused, but an attempt must return a value.
         });
         var newLeader = retry.untilDeadline(() -> {
-            // Only the leader returns 200 here, so the fields describe the instance that responded.
-            var current = Leader.of(get("leader"));
-            if (current.instance().equals(oldLeader.instance()) || current.term() <= oldLeader.term()) {
-                throw new IOException("no failover yet: the leader was " + oldLeader + " and is now " + current);
+            var current = findLeader(kubernetes);
+            if (current.term() <= oldLeader.term()) {
+                throw new IOException("no failover yet: the term is still " + current.term());
             }
             return current;
         });
-        return "deleted pod " + oldLeader.hostname() + " (term " + oldLeader.term() + "); " + newLeader
-                + " became the leader after " + DurationText.of(Duration.ofNanos(System.nanoTime() - deletedAt));
+        return "deleted pod %s (term %d); pod %s (term %d) became the leader after %s"
+                .formatted(
+                        oldLeader.pod(),
+                        oldLeader.term(),
+                        newLeader.pod(),
+                        newLeader.term(),
+                        DurationText.of(Duration.ofNanos(System.nanoTime() - deletedAt)));
     }
 
-    private JsonNode get(String path) throws IOException {
-        var uri = settings.serviceUrl().resolve(path);
+    /** @throws IOException unless the Service routes to exactly one pod, and that pod is the leader */
+    private Leader findLeader(KubernetesApi kubernetes) throws IOException, SmokeTestFailure {
+        var service = settings.service();
+        var ready = kubernetes.readyEndpoints(service);
+        if (ready.size() != 1) {
+            throw new IOException("the Service " + service + " has " + ready.size() + " ready endpoints " + ready
+                    + (ready.isEmpty() ? ". Run 'incumbent status' in any pod for the reason." : ""));
+        }
+        var uri = settings.serviceUrl().resolve("leader");
         var response = http.get(uri);
         if (response.status() != 200) {
             throw new IOException("GET " + uri + " returned HTTP " + response.excerpt());
         }
-        return response.json();
+        return new Leader(ready.iterator().next(), InstanceState.parse(response.json()));
     }
 }

@@ -31,10 +31,6 @@ record SmokeTestSettings(Map<String, String> environment) {
     /** Matches the name of a Service, namespace, or pod. Such a name never needs escaping in a URL path. */
     private static final Pattern NAME_PATTERN = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
 
-    static boolean isValidName(String text) {
-        return NAME_PATTERN.matcher(text).matches();
-    }
-
     String service() {
         return requireValidName(
                 "SMOKE_TEST_SERVICE",
@@ -126,7 +122,7 @@ record SmokeTestSettings(Map<String, String> environment) {
     }
 
     private static String requireValidName(String variable, String value) {
-        if (!isValidName(value)) {
+        if (!NAME_PATTERN.matcher(value).matches()) {
             throw new ConfigurationException(variable + " is " + LogText.quoted(value)
                     + ". It must be a valid Kubernetes name (lowercase letters, digits, dots and hyphens),"
                     + " such as incumbent.");
@@ -135,7 +131,7 @@ record SmokeTestSettings(Map<String, String> environment) {
     }
 
     /** Parses a comma-separated list, the same format that the release's configuration uses. */
-    private List<String> listVariable(String variable) {
+    List<String> listVariable(String variable) {
         return Stream.of(optionalVariable(variable).orElse("").split(",", -1))
                 .map(String::strip)
                 .filter(value -> !value.isEmpty())

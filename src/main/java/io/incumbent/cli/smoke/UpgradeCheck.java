@@ -5,13 +5,11 @@ import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
+import java.util.ArrayList;
 
 /**
- * Verifies that the new version works after an upgrade. Each attempt is one poll. Only public endpoints are queried,
- * so the check needs no API token.
+ * Verifies that the new version works after an upgrade. Each attempt is one poll. It reads only the pods and what
+ * their instances tell any caller, so it needs no API token.
  */
 final class UpgradeCheck implements Retry.Attempt<String> {
 
@@ -26,14 +24,13 @@ final class UpgradeCheck implements Retry.Attempt<String> {
     private final KubernetesApi kubernetes;
     private final HttpConnector http;
     private final Ticker ticker;
-    private final NewVersionFailures failures = new NewVersionFailures();
 
     private Deadline rejectionDeadline;
 
     UpgradeCheck(SmokeTestSettings settings, KubernetesApi kubernetes, HttpConnector http, Ticker ticker) {
         this.selector = settings.selector();
         this.port = settings.httpPort();
-        this.verdict = new UpgradeVerdict(settings.stableTime(), failures, ticker);
+        this.verdict = new UpgradeVerdict(settings.stableTime(), ticker);
         this.kubernetes = kubernetes;
         this.http = http;
         this.ticker = ticker;
@@ -47,11 +44,11 @@ final class UpgradeCheck implements Retry.Attempt<String> {
         if (rollout.replicas() == 0) {
             return "the workload is scaled to zero, so there is nothing to check";
         }
-        var replicas = rollout.newPods().stream()
-                .map(pod -> Replica.query(pod, http, port))
-                .toList();
-        var historyError = collectFailures(rollout, replicas);
-        return switch (verdict.judge(replicas, rollout.complete(), historyError, polledAt)) {
+        var replicas = new ArrayList<Replica>();
+        for (var pod : rollout.newPods()) {
+            replicas.add(Replica.query(pod, http, port));
+        }
+        return switch (verdict.judge(replicas, rollout.complete(), polledAt)) {
             case UpgradeVerdict.Result.Passed(var reason) -> reason;
             case UpgradeVerdict.Result.Pending(var reason) -> throw new IOException(reason); // Retry polls again.
             case UpgradeVerdict.Result.Failed(var reason) -> throw new SmokeTestFailure(reason);
@@ -74,31 +71,5 @@ final class UpgradeCheck implements Retry.Attempt<String> {
             }
             throw new IOException(e.getMessage(), e);
         }
-    }
-
-    /**
-     * Passes the status of the replicas and the leadership history to {@link #failures}. If no replica provides the
-     * history, returns the last error instead of throwing it, because a stable leader can be verified without it.
-     */
-    private Optional<String> collectFailures(Rollout rollout, List<Replica> replicas) {
-        var responding = replicas.stream().filter(Replica::responded).toList();
-        responding.forEach(failures::observe);
-        var error = "no instance responded";
-        for (var replica : responding) {
-            try {
-                var url = replica.pod().url(port, "/leadership/history");
-                var response = http.get(url);
-                var history = response.json().path("history");
-                if (history.isArray()) {
-                    var now = Instant.parse(replica.status().path("asOf").asText());
-                    failures.observeHistory(history, rollout.newPods(), now);
-                    return Optional.empty();
-                }
-                error = "GET " + url + " returned HTTP " + response.excerpt();
-            } catch (IOException e) {
-                error = String.valueOf(e.getMessage());
-            }
-        }
-        return Optional.of(error);
     }
 }

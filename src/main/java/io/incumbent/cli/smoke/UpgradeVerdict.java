@@ -22,7 +22,7 @@ final class UpgradeVerdict {
     private static final int FAILURE_LIMIT = 2;
 
     private final Duration stableTime;
-    private final NewVersionFailures failures;
+    private final NewVersionFailures failures = new NewVersionFailures();
     private final Ticker ticker;
 
     /** The end of the grace period for failing pods. The first failing poll sets it, and a healthy one clears it. */
@@ -42,39 +42,34 @@ final class UpgradeVerdict {
     /** The stable time in progress. It starts over if the term or an incarnation, keyed by pod UID, changes. */
     private record Window(long term, Map<String, String> incarnations, Deadline end) {}
 
-    UpgradeVerdict(Duration stableTime, NewVersionFailures failures, Ticker ticker) {
+    UpgradeVerdict(Duration stableTime, Ticker ticker) {
         this.stableTime = stableTime;
-        this.failures = failures;
         this.ticker = ticker;
     }
 
-    /** @param historyError why the history could not be read in this poll, if it could not */
-    Result judge(List<Replica> replicas, boolean rolloutComplete, Optional<String> historyError, long polledAt) {
-        var describedFailures = failures.failuresDuringCheck(); // Failed terms and restarts of the leader's containers.
-        if (describedFailures.size() >= FAILURE_LIMIT) {
-            return new Result.Failed("the new version keeps failing: " + String.join("; ", describedFailures));
-        }
-        // The status covers the whole group, so blame the new version only if one of its own replicas has failed.
-        boolean unrecovered =
-                failures.anyReplicaHasFailed() && replicas.stream().anyMatch(Replica::reportsFailingGroup);
-        // A failure that does not end a term has no description, and shows only in the instances' counters.
-        if (unrecovered && failures.reportedCount() >= FAILURE_LIMIT) {
-            return new Result.Failed("the new version keeps failing. Run 'incumbent status' to see the causes.");
+    Result judge(List<Replica> replicas, boolean rolloutComplete, long polledAt) {
+        replicas.forEach(failures::observe);
+        if (failures.duringCheck().size() >= FAILURE_LIMIT) {
+            return new Result.Failed("the new version keeps failing: " + String.join("; ", failures.duringCheck())
+                    + ". Run 'incumbent history' to see the causes.");
         }
         var leader = replicas.stream().filter(Replica::isWorking).findFirst();
         if (leader.isPresent()) {
+            // The status covers the whole group, so blame the new version only if one of its own replicas has failed.
+            boolean unrecovered =
+                    failures.anyReplicaHasFailed() && replicas.stream().anyMatch(Replica::reportsFailingGroup);
             return judgeLeader(leader.get(), unrecovered, polledAt);
         }
-        if (rolloutComplete && replicas.stream().allMatch(this::isStandbyOfAnotherRelease)) {
-            return judgeStandbys(replicas, historyError, polledAt);
+        if (rolloutComplete && followAnotherRelease(replicas)) {
+            return judgeStandbys(replicas, polledAt);
         }
         return judgeWithoutWork(replicas);
     }
 
-    private boolean isStandbyOfAnotherRelease(Replica replica) {
-        return replica.isHealthyStandby()
-                && replica.leaderTerm() > 0
-                && !failures.runsNewVersion(replica.leaderInstance());
+    /** If every pod of the release is a standby in the same term, the leader of that term is in another release. */
+    private static boolean followAnotherRelease(List<Replica> replicas) {
+        long term = replicas.getFirst().leaderTerm();
+        return term > 0 && replicas.stream().allMatch(it -> it.isHealthyStandby() && it.leaderTerm() == term);
     }
 
     private Result judgeLeader(Replica leader, boolean unrecovered, long polledAt) {
@@ -88,20 +83,15 @@ final class UpgradeVerdict {
                 .formatted(DurationText.of(stableTime), leader.pod().name(), leader.leaderTerm()));
     }
 
-    private Result judgeStandbys(List<Replica> standbys, Optional<String> historyError, long polledAt) {
+    private Result judgeStandbys(List<Replica> standbys, long polledAt) {
         if (!startOrContinueWindow(standbys).hasPassed(polledAt)) {
             return notStableYet();
         }
-        if (historyError.isPresent()) {
-            return new Result.Pending(historyError.get());
-        }
-        var leader = standbys.getFirst().leaderInstance();
-        if (!failures.recentFailedTerms().isEmpty()) {
-            return new Result.Failed("the new version failed, and " + leader + " in another release took over: "
-                    + failures.recentFailedTerms().getLast());
+        if (failures.latest().isPresent()) {
+            return new Result.Failed("the new version failed, and another release took over" + latestFailure());
         }
         return new Result.Passed("all new pods have been healthy standbys for " + DurationText.of(stableTime)
-                + ". Their work was not tested, because the leader " + leader + " is in another release.");
+                + ". Their work was not tested, because the leader is in another release.");
     }
 
     /** Records a poll that found the replicas healthy, and returns the end of their window. */
@@ -154,9 +144,6 @@ final class UpgradeVerdict {
     }
 
     private String latestFailure() {
-        var known = failures.failuresDuringCheck().isEmpty()
-                ? failures.recentFailedTerms()
-                : failures.failuresDuringCheck();
-        return known.isEmpty() ? "" : ". Latest failure: " + known.getLast();
+        return failures.latest().map(". Latest failure: "::concat).orElse("");
     }
 }

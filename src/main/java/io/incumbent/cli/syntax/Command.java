@@ -138,15 +138,18 @@ public enum Command {
               signed-signal    An authenticated webhook is accepted.
               unsigned-signal  An unauthenticated webhook is rejected and not stored.
               failover         Deletes the leader's pod and waits for a new leader.
-                               Requires permission to delete pods.
+                               Requires permission to list EndpointSlices and to
+                               delete pods.
               upgrade          The new version's work runs without failing. Requires
                                permission to list pods and their controllers.
+              settings         An instance could start with these settings. No store
+                               is contacted.
 
             Each webhook test stores one signal with a key that starts with 'smoke-test-'. It is delivered like any \
             other signal.
 
             Environment variables:
-              SMOKE_TEST_SERVICE        The name of the Service. Required.
+              SMOKE_TEST_SERVICE        The name of the Service.
               SMOKE_TEST_NAMESPACE      Its namespace. Default: the pod's namespace.
               SMOKE_TEST_PORT           Its port. Default: 8080.
               SMOKE_TEST_TIMEOUT        The time limit, at most 1h. Default: 60s.
@@ -155,8 +158,10 @@ public enum Command {
               SMOKE_TEST_SELECTOR       For upgrade, the labels of the workload and pods.
               SMOKE_TEST_STABLE_TIME    For upgrade, how long the work must run.
                                         Default: 30s.
+              SMOKE_TEST_OPTIONAL       For settings, the variables and directories that
+                                        may not exist yet.
 
-            The upgrade test needs no Service, and connects to SMOKE_TEST_PORT on each pod.
+            The last two tests need no Service. The upgrade test connects to SMOKE_TEST_PORT on each pod.
 
             The webhook tests require either the secrets or the tokens, but not both. The file that --config \
             specifies can also set these variables.""", """

@@ -2,7 +2,7 @@ package io.incumbent.platform.config;
 
 /**
  * The mode of this process, as selected by its command-line arguments. Commands that do not need Quarkus, such as
- * {@code smoke-test}, exit before a mode is chosen.
+ * {@code copy-to}, exit before a mode is chosen.
  */
 public enum RunMode {
     /** Participates in the election and serves requests. */
@@ -13,7 +13,7 @@ public enum RunMode {
     OBSERVE,
     /** Sets up the schema and exits: {@code incumbent migrate}. */
     MIGRATE,
-    /** Tests the configuration against the stores and exits: {@code incumbent check}. */
+    /** Tests the configuration and exits: {@code incumbent check} and {@code incumbent smoke-test settings}. */
     CHECK,
     /** Executes a status or operator command through PostgreSQL instead of HTTP, and exits. */
     STATUS;

@@ -1,18 +1,22 @@
 package io.incumbent.cli.smoke;
 
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.election.routing.TestApiServer;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** A Deployment in a fake cluster, whose new pods {@code a} and {@code b} start out as standbys without a leader. */
+/**
+ * A Deployment in a fake cluster, whose new pods {@code a} and {@code b} start out as standbys without a leader.
+ * The instances respond as they do to a remote caller without a token.
+ */
 final class FakeRelease implements AutoCloseable {
 
     static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
@@ -24,10 +28,16 @@ final class FakeRelease implements AutoCloseable {
     final TestApiServer api;
 
     private final HttpReceiver instances = HttpReceiver.start();
-    private final Deque<JsonObject> history = new ConcurrentLinkedDeque<>();
-    private volatile Optional<JsonObject> leader = Optional.empty();
+    private final Map<String, Integer> failureCounts = new ConcurrentHashMap<>();
+    private volatile Optional<String> leader = Optional.empty();
+    private volatile int term;
 
-    volatile String health = "healthy";
+    volatile String workState = "running";
+    volatile Instant podsCreatedAt = NOW;
+
+    /** A JSON Pointer to a field that the responses lack. */
+    volatile String omittedField = "/none";
+
     volatile boolean attached = true;
     volatile boolean responding = true;
 
@@ -70,26 +80,40 @@ final class FakeRelease implements AutoCloseable {
 
     void putPod(String name, String revisionLabel, String containerStatus) throws IOException {
         api.put("pods", name, """
-                {'metadata': {'labels': {'app': 'orders', %s}},
+                {'metadata': {'labels': {'app': 'orders', %s}, 'creationTimestamp': '%s'},
                  'status': {'podIP': '%s', 'initContainerStatuses': [{'name': 'orders', %s}]}}
-                """.formatted(revisionLabel, ADDRESSES.get(name), containerStatus));
+                """.formatted(revisionLabel, podsCreatedAt, ADDRESSES.get(name), containerStatus));
     }
 
     void terminate(String name) {
         api.edit("pods", name, pod -> pod.withObject("/metadata").put("deletionTimestamp", NOW.toString()));
     }
 
-    void elect(String pod) {
-        leader = Optional.of(
-                new JsonObject().put("instance", pod).put("hostname", pod).put("term", history.size() + 1));
+    /** Restarts the container that runs Incumbent, which resets the instance's failure count. */
+    void restartInstance(String name) {
+        failureCounts.remove(name);
+        api.edit("pods", name, pod -> {
+            int restarts = pod.at("/status/containerStatuses/0/restartCount").asInt();
+            pod.withObject("/status")
+                    .putArray("containerStatuses")
+                    .addObject()
+                    .put("name", "main")
+                    .put("ready", true)
+                    .put("restartCount", restarts + 1)
+                    .withObject("/lastState/terminated")
+                    .put("exitCode", 3);
+        });
     }
 
-    void endTerm(String reason, Instant time) {
-        history.addFirst(leader.orElseThrow()
-                .copy()
-                .put("whyLost", reason)
-                .put("seconds", 1.2)
-                .put("to", time.toString()));
+    void elect(String pod) {
+        term++;
+        leader = Optional.of(pod);
+    }
+
+    /** Elects a pod, whose work then fails and ends the term. */
+    void crash(String pod) {
+        elect(pod);
+        failureCounts.merge(pod, 1, Integer::sum);
         leader = Optional.empty();
     }
 
@@ -97,19 +121,26 @@ final class FakeRelease implements AutoCloseable {
         if (!responding) {
             return new Reply.Status(502, Map.of(), "Bad Gateway");
         }
-        var term = leader.filter(it -> it.getString("instance").equals(pod)).map(it -> it.getLong("term"));
-        var status = new JsonObject()
-                .put("instance", pod)
-                .put("role", term.isPresent() ? "leader" : "follower")
-                .put("term", term.orElse(null))
-                .put("leader", leader.orElse(null))
-                .put("application", new JsonObject().put("detail", health))
+        if (!path.equals("/follower")) {
+            return new Reply.Status(401, Map.of(), "");
+        }
+        boolean isLeader = leader.equals(Optional.of(pod));
+        var status = JsonNodeFactory.instance
+                .objectNode()
+                .put("role", isLeader ? "leader" : "follower")
+                .put("term", isLeader ? Integer.valueOf(term) : null)
+                .putNull("leader")
                 .put("asOf", NOW.toString());
-        return switch (path) {
-            case "/follower" -> new Reply.Status(attached && term.isEmpty() ? 200 : 503, Map.of(), status.encode());
-            case "/leadership/history" -> new Reply.Status(200, Map.of(), "{\"history\": " + history + "}");
-            default -> new Reply.Status(401, Map.of(), "");
-        };
+        leader.ifPresent(_ -> status.putObject("leader").put("term", term));
+        status.putObject("work")
+                .put("state", isLeader ? workState : "stopped")
+                .put("failureCount", failureCounts.getOrDefault(pod, 0))
+                .put("failing", false);
+        var omitted = JsonPointer.compile(omittedField);
+        if (status.at(omitted.head()) instanceof ObjectNode parent) {
+            parent.remove(omitted.last().getMatchingProperty());
+        }
+        return new Reply.Status(attached && !isLeader ? 200 : 503, Map.of(), status.toString());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.incumbent.platform.time.Ticker;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,14 +23,13 @@ public final class SimulatedUpgradeHook {
 
     public record Pod(String name, long restarts, LeadershipState state, WorkMonitor work) {}
 
-    private final NewVersionFailures failures = new NewVersionFailures();
     private final UpgradeVerdict verdict;
     private final Ticker ticker;
     private Result result = Result.WAITING;
 
     public SimulatedUpgradeHook(Ticker ticker) {
         this.ticker = ticker;
-        this.verdict = new UpgradeVerdict(Duration.ofSeconds(30), failures, ticker);
+        this.verdict = new UpgradeVerdict(Duration.ofSeconds(30), ticker);
     }
 
     public Result result() {
@@ -41,8 +41,7 @@ public final class SimulatedUpgradeHook {
             return;
         }
         var replicas = pods.stream().map(pod -> replica(pod, failingInGroup)).toList();
-        replicas.forEach(failures::observe);
-        result = switch (verdict.judge(replicas, true, Optional.empty(), ticker.nanos())) {
+        result = switch (verdict.judge(replicas, true, ticker.nanos())) {
             case UpgradeVerdict.Result.Passed _ -> Result.PASSED;
             case UpgradeVerdict.Result.Pending _ -> Result.WAITING;
             case UpgradeVerdict.Result.Failed _ -> Result.FAILED;
@@ -52,14 +51,21 @@ public final class SimulatedUpgradeHook {
     private static Replica replica(Pod pod, boolean failingInGroup) {
         var container = JsonObject.of("name", "app", "ready", true, "restartCount", pod.restarts());
         var description = new JsonObject()
-                .put("metadata", JsonObject.of("name", pod.name(), "uid", pod.name()))
+                .put(
+                        "metadata",
+                        JsonObject.of("name", pod.name(), "uid", pod.name(), "creationTimestamp", Instant.EPOCH))
                 .put("status", JsonObject.of("containerStatuses", List.of(container)));
         var status = new JsonObject()
-                .put("instance", pod.state().instance())
                 .put("term", pod.state().term())
-                .put("application", pod.state().application())
-                .put("work", StatusJson.work(pod.work(), failingInGroup));
-        return new Replica(new ReleasePod(parse(description)), parse(status), true, Optional.empty());
+                .put("leader", pod.state().leader())
+                .put("work", StatusJson.work(pod.work(), failingInGroup))
+                .put("asOf", Instant.EPOCH);
+        try {
+            var state = InstanceState.parse(parse(status));
+            return new Replica(new ReleasePod(parse(description)), Optional.of(state), true, Optional.empty());
+        } catch (SmokeTestFailure e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static JsonNode parse(JsonObject json) {

@@ -154,20 +154,28 @@ class SmokeTestCommandTest {
         var slices = endpointSliceResponse(
                 "[{\"endpoints\": [{\"conditions\": {\"ready\": true}, \"targetRef\": {\"name\": \"web-0\"}}]}]");
         responder = _ -> API_REQUESTS.size() == 1 ? error(500, "tried again") : slices;
-        fakeRelease.respondWith(request -> {
+        fakeRelease.respondWith(_ -> {
             int term = API_REQUESTS.contains("DELETE /api/v1/namespaces/shop/pods/web-0") ? 2 : 1;
-            var leader = new JsonObject()
-                    .put("instance", "web-" + (term - 1) + "-0a1b2c3d")
-                    .put("hostname", "web-" + (term - 1))
-                    .put("term", term);
-            return json(200, request.path().equals("/leader") ? leader : new JsonObject().put("leader", leader));
+            return json(200, leaderResponse(term).putNull("work"));
         });
 
         assertThat(run("one-endpoint", Map.of()))
                 .startsWith("0 passed: one-endpoint: the Service 127.0.0.1 has one ready endpoint, web-0");
         assertThat(run("failover", Map.of()))
                 .matches("(?s)0 passed: failover: deleted pod web-0 \\(term 1\\);"
-                        + " web-1-0a1b2c3d \\(term 2\\) became the leader after .+\\n");
+                        + " pod web-0 \\(term 2\\) became the leader after .+\\n");
+    }
+
+    @Test
+    void endpointCheckFailsIfTheWorkStateIsMissing() {
+        responder = _ -> endpointSliceResponse("[{\"endpoints\": [{\"addresses\": [\"10.0.0.1\"]}]}]");
+        fakeRelease.respondWith(_ -> json(200, leaderResponse(1)));
+
+        assertThat(run("one-endpoint", Map.of())).startsWith("1 failed").contains("no valid field work");
+    }
+
+    private static JsonObject leaderResponse(int term) {
+        return new JsonObject().put("term", term).put("asOf", FakeRelease.NOW.toString());
     }
 
     @ParameterizedTest
@@ -188,7 +196,7 @@ class SmokeTestCommandTest {
                     .put("state", state)
                     .put("failing", failing)
                     .put("failureCount", failures.addAndGet(failuresPerPoll));
-            return json(200, new JsonObject().put("term", 1).put("work", work));
+            return json(200, leaderResponse(1).put("work", work));
         });
 
         assertThat(run("one-endpoint", expected.contains("passed") ? Map.of() : SHORT_TIMEOUT))

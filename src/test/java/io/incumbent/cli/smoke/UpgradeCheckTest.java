@@ -11,13 +11,14 @@ import io.incumbent.stores.NeedsServers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Polls a fake release in virtual time, with a stable time of 30 seconds. */
 @NeedsServers
@@ -49,11 +50,10 @@ class UpgradeCheckTest {
     void waitsWhileOldPodIsTheLeader() throws Exception {
         release.putPod("a", "'pod-template-hash': 'v1'", READY);
         release.elect("a");
-        assertThat(observe()).startsWith("waiting").contains("the leader is still a");
+        assertThat(observe()).startsWith("waiting").contains("another pod is the leader of term 1");
         release.terminate("a");
         assertThat(observe()).startsWith("waiting");
 
-        release.endTerm("detached", NOW);
         release.elect("b");
 
         assertThat(observe()).startsWith("passed").contains("pod b, term 2");
@@ -77,7 +77,6 @@ class UpgradeCheckTest {
         release.elect("a");
         assertThat(observe()).startsWith("waiting");
 
-        release.endTerm("shutdown", NOW);
         release.elect("b");
 
         assertThat(observe()).startsWith("passed");
@@ -103,10 +102,43 @@ class UpgradeCheckTest {
     @Test
     void failsEarlyIfWorkCrashesTwiceBetweenPolls() throws Exception {
         assertThat(pollAfter(0)).startsWith("waiting");
-        crash("a", NOW);
-        crash("b", NOW);
+        release.crash("a");
+        release.crash("b");
 
-        assertThat(pollAfter(1)).startsWith("failed").contains("term 2 on b ended after 1 s (detached)");
+        assertThat(pollAfter(1)).startsWith("failed").contains("the work failed in pod b");
+    }
+
+    @Test
+    void failureThatEndsItsContainerCountsOnce() {
+        assertThat(pollAfter(0)).startsWith("waiting");
+        release.crash("a");
+        assertThat(pollAfter(1)).startsWith("waiting");
+        release.restartInstance("a");
+        assertThat(pollAfter(1)).startsWith("waiting");
+
+        release.crash("a");
+        release.restartInstance("a"); // No poll has seen the failure count.
+
+        assertThat(pollAfter(1)).startsWith("failed").contains("in pod a, container main exited with code 3");
+    }
+
+    @Test
+    void restartsOfAStandbysSidecarAreNoFailures() throws Exception {
+        assertThat(pollAfter(0)).startsWith("waiting");
+        release.putNewPods(READY + ", 'restartCount': 3");
+        assertThat(pollAfter(1)).startsWith("waiting");
+        release.elect("a");
+
+        assertThat(observe()).startsWith("passed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"term", "leader", "leader.term", "asOf", "work", "work.state", "work.failureCount"})
+    void failsIfAFieldIsMissing(String field) {
+        release.elect("a");
+        release.omittedField = "/" + field.replace('.', '/');
+
+        assertThat(pollAfter(0)).startsWith("failed").contains("no valid field " + field + ". ");
     }
 
     @Test
@@ -117,21 +149,21 @@ class UpgradeCheckTest {
         assertThat(pollAfter(30)).startsWith("waiting");
         release.putNewPods(READY + ", 'restartCount': 2");
 
-        assertThat(pollAfter(1)).startsWith("failed").contains("pod a restarted");
+        assertThat(pollAfter(1)).startsWith("failed").contains("in pod a");
     }
 
     @Test
     void failsIfLeaderStaysUnhealthy() throws Exception {
         release.elect("a");
-        release.health = "HTTP 500";
+        release.workState = "failed";
 
-        assertThat(observe()).startsWith("failed").contains("health check fails (HTTP 500)");
+        assertThat(observe()).startsWith("failed").contains("its health check fails");
     }
 
     @Test
     void ignoresEarlierFailuresOfUnchangedPods() throws Exception {
-        crash("a", NOW);
-        crash("b", NOW);
+        release.crash("a");
+        release.crash("b");
         release.elect("a");
 
         assertThat(observe()).startsWith("passed");
@@ -141,9 +173,8 @@ class UpgradeCheckTest {
     void plannedChangesRestartTheStableTime() throws Exception {
         release.elect("b");
         assertThat(pollAfter(0)).startsWith("waiting");
-        release.endTerm("stepped_down", NOW);
         release.terminate("a");
-        crash("a", NOW);
+        release.crash("a");
         release.elect("b");
 
         assertThat(pollAfter(20)).startsWith("waiting").doesNotContain("failure");
@@ -167,7 +198,9 @@ class UpgradeCheckTest {
 
     @Test
     void checksOnlyStandbysIfLeaderIsInAnotherRelease() throws Exception {
-        crash("a", NOW.minus(Duration.ofHours(1)));
+        release.podsCreatedAt = NOW.minus(Duration.ofHours(1));
+        release.putNewPods(READY);
+        release.crash("a");
         release.elect("zone-b");
 
         assertThat(observe()).startsWith("passed").contains("work was not tested");
@@ -175,10 +208,10 @@ class UpgradeCheckTest {
 
     @Test
     void failsIfAnotherReleaseTookOverFromFailedWork() throws Exception {
-        crash("a", NOW.minusSeconds(5));
+        release.crash("a");
         release.elect("zone-b");
 
-        assertThat(observe()).startsWith("failed").contains("zone-b in another release took over");
+        assertThat(observe()).startsWith("failed").contains("another release took over");
     }
 
     @Test
@@ -198,11 +231,6 @@ class UpgradeCheckTest {
 
     private String runCommand(String stableTime) {
         return SmokeTestCommandTest.execute("upgrade", release.environment(stableTime), directory);
-    }
-
-    private void crash(String pod, Instant time) {
-        release.elect(pod);
-        release.endTerm("detached", time);
     }
 
     /** Returns the verdict after the release has stayed in its current state for 30 seconds. */
