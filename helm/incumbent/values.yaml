@@ -5,8 +5,9 @@ enabled: true
 
 deployment:
   # Creates a Deployment for the instances. Disable it if your application's chart adds Incumbent to its own workload
-  # with the `incumbent.workload` template. See docs/reference/kubernetes-applications.md.
-  enabled: true
+  # with the `incumbent.workload` template. By default, it is enabled unless `run.container` is in that workload. See
+  # docs/reference/kubernetes-applications.md.
+  enabled: null
 
 run:
   # Name of a container, in your workload or in `applicationContainers`, whose command runs only on the leader.
@@ -17,7 +18,8 @@ run:
   command: []
   # Ends the container when the program fails or is unhealthy, after a standby has taken over. Kubernetes then reports
   # the failure and starts a fresh container. If this is false, the program is restarted in the same container.
-  exitOnFailure: false
+  # Defaults to true with `run.container`.
+  exitOnFailure: null
   # What it means when the program exits with code 0 without being told to stop. `failure` counts it like any other
   # failure. Use `expected` for a worker that exits on purpose in order to be restarted.
   exitZero: failure
@@ -25,6 +27,15 @@ run:
 # Names of your application's containers that start first, in this order. The others follow in their original order, and
 # `run.container` is last. Each container starts once the previous one has passed its startup probe.
 containerOrder: []
+
+# Names of your application's writable volumes whose data the next leader does not need. Any other volume that belongs
+# to one pod or node, such as one from `volumeClaimTemplates`, fails the rendering.
+perPodVolumes: []
+
+adoptionCheck:
+  # Makes the group's first election wait until your workload has no running pod without Incumbent, so that adding
+  # Incumbent does not run two copies. The pods need permission to list pods. Applies only to `incumbent.workload`.
+  enabled: true
 
 # Number of instances. One is the leader and the others are standbys. With one replica there is no failover. Set it to
 # `null` to leave the number to an autoscaler.
@@ -43,8 +54,8 @@ image:
   # Names of image pull Secrets for a private registry.
   pullSecrets: []
   # Type of the image: `jvm` or `native`. This determines the default memory and how the heap size is passed to the
-  # process.
-  runtime: jvm
+  # process. Defaults to `native` with `run.container`, and otherwise to `jvm`.
+  runtime: ""
 
 # Overrides the chart name in the names of all resources.
 nameOverride: ""
@@ -62,7 +73,8 @@ incumbent:
   routing: readiness
   election:
     # Name of the election group. Defaults to `<namespace>.<release>`, so that two releases that use the same stores
-    # hold separate elections. To prefer one zone, install one release per zone in the same group, and set
+    # hold separate elections. It is required in the namespace `default`, unless the stores are bundled. Never change it
+    # for a running release. To prefer one zone, install one release per zone in the same group, and set
     # `incumbent.instance.priority` and optionally `incumbent.election.failback-delay`.
     group: ""
     # Maximum time to wait for fenced transactions when the leader steps down. Counts toward the termination grace
@@ -72,7 +84,7 @@ incumbent:
     # URL to which signals are delivered with POST. If empty, signals stay queued until a pull worker claims them.
     url: ""
     # Authentication for clients that read, claim or retry signals: `bearer` or `none`. If empty, these clients are
-    # rejected.
+    # rejected. With `none`, every client can also see names, history and metrics.
     authentication: ""
     # Maximum time to wait for in-flight deliveries during shutdown. Counts toward the termination grace period.
     drain-timeout: 5s
@@ -274,10 +286,24 @@ strategy: {}
 # enabled, a Deployment uses 10, so that Helm starts the check before the new version becomes active.
 minReadySeconds: 0
 
+podDisruptionBudget:
+  # Creates a PodDisruptionBudget that allows evicting one pod at a time, except with `readiness` routing. Disable it if
+  # you have your own, because Kubernetes does not evict a pod that two budgets select.
+  enabled: true
+
+imageCheck:
+  # Adds a pre-upgrade hook that starts each image and validates Incumbent's settings, so that a broken upgrade fails
+  # before any old pod stops. It contacts no store, and never runs your commands.
+  enabled: true
+  # Seconds after which the hook fails, including the time to pull the images. Keep it a minute below Helm's
+  # `--timeout`, which defaults to five minutes.
+  timeoutSeconds: 240
+
 upgradeCheck:
   # Adds a post-upgrade hook that fails unless the new version becomes the leader and its work keeps running.
-  # `helm upgrade --atomic` then rolls back a bad release.
-  enabled: false
+  # `helm upgrade --atomic` then rolls back a bad release. Defaults to true with `run.container`, unless the workload
+  # does not replace all of its pods, as with the `OnDelete` update strategy.
+  enabled: null
   # Seconds for which the new version's work must run without failing.
   stableSeconds: 30
   # Seconds after which the hook fails. Keep it below Helm's `--timeout`, which defaults to five minutes.
@@ -345,8 +371,9 @@ applicationService:
   annotations: {}
 
 ingress:
-  # Creates an Ingress that routes to the leader. Webhooks that a standby can store, such as those from providers that
-  # never retry, are routed to all instances through the `-intake` Service, so they are accepted during a failover.
+  # Creates an Ingress that routes the prefix `/signals` to the leader. Webhooks that a standby can store, such as those
+  # from providers that never retry, are routed to all instances through the `-intake` Service, so they are accepted
+  # during a failover.
   enabled: false
   # Ingress class. Defaults to the cluster's default class.
   className: ""
@@ -358,8 +385,8 @@ ingress:
   tls: []
 
 httpRoute:
-  # Creates a Gateway API HTTPRoute that routes to the leader. Webhooks that a standby can store are routed to all
-  # instances, as they are with `ingress.enabled`.
+  # Creates a Gateway API HTTPRoute that routes the prefix `/signals` to the leader. Webhooks that a standby can store
+  # are routed to all instances, as they are with `ingress.enabled`.
   enabled: false
   # Annotations for the HTTPRoute.
   annotations: {}
@@ -380,8 +407,8 @@ networkPolicy:
   monitoring: []
   # Egress rules for your stores and delivery targets. DNS and the bundled stores are always allowed.
   egress: []
-  # Ports of the Kubernetes API server. With `label` or `endpointslice` routing, egress to these ports is allowed for
-  # any address.
+  # Ports of the Kubernetes API server. With `label` or `endpointslice` routing, or with `adoptionCheck`, egress to
+  # these ports is allowed for any address.
   kubernetesApiPorts: [443, 6443]
 
 podMonitor:
@@ -413,7 +440,7 @@ dashboard:
 
 serviceAccount:
   # Annotations for the ServiceAccounts of the instances and the migration Job, for example for a cloud workload
-  # identity. With `readiness` routing, neither account has any permissions and no token is mounted.
+  # identity. With `readiness` routing, the chart's own Deployment has no permissions and no token is mounted.
   annotations: {}
 
 # All pods comply with the restricted Pod Security Standard.
@@ -440,14 +467,14 @@ nodeSelector: {}
 affinity: {}
 # Additional tolerations for all pods.
 tolerations: []
-# Additional annotations for all pods except those of the migration Job and the tests.
+# Additional annotations for all pods except those of the hooks and the tests.
 podAnnotations: {}
 # Additional labels for all pods.
 podLabels: {}
-# Annotations for the pods that run to completion: the migration Job and the tests. If your service mesh does not inject
+# Annotations for the pods that run to completion: the hooks and the tests. If your service mesh does not inject
 # native sidecars, exclude these pods from it, for example with `linkerd.io/inject: disabled`.
 jobPodAnnotations: {}
-# Labels for the pods of the migration Job and the tests. They take precedence over `podLabels`. To exclude these pods
+# Labels for the pods of the hooks and the tests. They take precedence over `podLabels`. To exclude these pods
 # from Istio, set `sidecar.istio.io/inject: "false"`.
 jobPodLabels: {}
 # Additional containers for the instance pods and the migration Job, such as a database proxy. They run as native

@@ -6,6 +6,7 @@
 {{- end -}}
 {{- include "incumbent.checkAliases" . -}}
 {{- include "incumbent.checkIdentity" . -}}
+{{- include "incumbent.checkSecrets" . -}}
 {{- include "incumbent.checkStores" . -}}
 {{- include "incumbent.checkMigrate" . -}}
 {{- include "incumbent.checkTls" . -}}
@@ -31,6 +32,14 @@
 {{- if not (regexMatch "^[A-Za-z0-9._-]+$" $group) -}}
 {{- fail (printf "incumbent.election.group is '%s'. Use only letters, digits, dots, hyphens and underscores." $group) -}}
 {{- end -}}
+{{- if and (eq .Release.Namespace "default") (not .Values.incumbent.election.group) (not .Values.bundled.enabled) -}}
+{{- $value := print (ternary "" (print .Chart.Name ".") .Chart.IsRoot) "incumbent.election.group" -}}
+{{- fail (printf "%[1]s is required in the namespace 'default'. Helm also assumes that namespace if it renders without --namespace, so all copies of the manifests would share one group. If this release is already running, keep its current name with %[1]s=%[2]s, because a new name would elect a second leader. Otherwise, choose a name that is unique among the users of your stores, or pass --namespace." $value $group) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* A setting that is passed by value appears in the workload as plain text. */ -}}
+{{- define "incumbent.checkSecrets" -}}
 {{- range $secret := list (list "database" "url" "stores.databaseUrl")
     (list "database" "username" "stores.databaseUsername")
     (list "database" "password" "stores.databasePassword") (list "redis" "hosts" "stores.redisHosts")
@@ -39,6 +48,18 @@
     (list "delivery" "secrets" "credentials.deliverySecrets") -}}
 {{- if hasKey (default dict (get $.Values.incumbent (index $secret 0))) (index $secret 1) -}}
 {{- fail (printf "incumbent.%s.%s must not be set, because it would appear in the Deployment as plain text. Use a Secret, or %s for evaluation." (index $secret 0) (index $secret 1) (index $secret 2)) -}}
+{{- end -}}
+{{- end -}}
+{{- range concat (include "incumbent.keyEnv" . | fromYamlArray) (default list .Values.extraEnv) -}}
+{{- $name := include "incumbent.variable" .name -}}
+{{- /* A reference to another variable is not a secret itself. */ -}}
+{{- $value := toString (default "" .value) -}}
+{{- $isSecret := and $value (not (regexMatch `\$\(\w+\)` $value))
+    (regexMatch `^(INCUMBENT|QUARKUS)_.*(PASSWORD|SECRETS?|AUTHORIZATION|TOKENS?)(_\d+_?)?$` $name) -}}
+{{- $hasPassword := and (regexMatch `^(INCUMBENT|QUARKUS)_.*(URL|HOSTS)$` $name)
+    (regexMatch `://[^/@:]*:[^/@$][^/@]*@|[?&]password=[^&$]` $value) -}}
+{{- if or $isSecret $hasPassword -}}
+{{- fail (printf "%[1]s contains a secret, which would appear in the workload as plain text. Store it in a Secret, and load it with extraEnv: [{name: %[1]s, valueFrom: {secretKeyRef: {name: NAME, key: KEY}}}]." .name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -45,13 +45,18 @@ app.kubernetes.io/managed-by: {{ (index . 0).Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" (index . 0).Chart.Name (index . 0).Chart.Version | replace "+" "_" }}
 {{- end -}}
 
+{{- /* The type of the image. Only the native binary can run in another container. */ -}}
+{{- define "incumbent.runtime" -}}
+{{- .Values.image.runtime | default (ternary "jvm" "native" (empty (include "incumbent.runContainer" .))) -}}
+{{- end -}}
+
 {{- /* Returns the digest of the image, or nothing if a tag identifies it. The release workflow records the digest of
      each runtime's image in the annotations of the published chart. */ -}}
 {{- define "incumbent.imageDigest" -}}
 {{- if .Values.image.digest -}}
 {{ .Values.image.digest }}
 {{- else if not .Values.image.tag -}}
-{{ index .Chart.Annotations (printf "incumbent.io/%s-digest" .Values.image.runtime) }}
+{{ index .Chart.Annotations (printf "incumbent.io/%s-digest" (include "incumbent.runtime" .)) }}
 {{- end -}}
 {{- end -}}
 
@@ -61,6 +66,12 @@ helm.sh/chart: {{ printf "%s-%s" (index . 0).Chart.Name (index . 0).Chart.Versio
 {{- else -}}
 {{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
 {{- end -}}
+{{- end -}}
+
+{{- /* Appends a hash to the name of a Job or a Pod, which Kubernetes cannot update. A changed hook then has a new name,
+     so kubectl can apply it too. Takes a list: the name and the spec. */ -}}
+{{- define "incumbent.versionedName" -}}
+{{ index . 0 }}-{{ index . 1 | sha256sum | trunc 8 }}
 {{- end -}}
 
 {{- /* The election group. It defaults to a name derived from the release, so that two releases that share the same

@@ -60,6 +60,16 @@ tolerations:
 {{- include "incumbent.placement" (list . (pick (default dict .Values.affinity) "nodeAffinity") .Values.tolerations) -}}
 {{- end -}}
 
+{{- /* The checks of an upgrade pull their images and choose their nodes as the workload's pods do. Takes a list: the root
+     context, and the workload after Incumbent has been added. */ -}}
+{{- define "incumbent.checkPlacement" -}}
+{{- $pod := (index . 1).spec.template.spec -}}
+{{- $placement := pick $pod "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" "runtimeClassName" -}}
+{{- with ($pod.affinity).nodeAffinity }}{{ $_ := set $placement "affinity" (dict "nodeAffinity" .) }}{{ end -}}
+{{- $placement = merge $placement (include "incumbent.otherPlacement" (index . 0) | fromYaml) -}}
+{{- with $placement }}{{ toYaml . }}{{ end -}}
+{{- end -}}
+
 {{- /* Renders a list of containers as native sidecars. They start before Incumbent and stop after it, because a leader
      still needs its stores while it steps down. A Job also does not wait for them to exit. */ -}}
 {{- define "incumbent.sidecars" -}}
@@ -73,10 +83,10 @@ initContainers:
 
 {{- /* Heap and non-heap memory in MiB: the configured value, or the default for the runtime. */ -}}
 {{- define "incumbent.heapMi" -}}
-{{- .Values.memory.heapMi | default (eq .Values.image.runtime "native" | ternary 64 128) | int -}}
+{{- .Values.memory.heapMi | default (eq (include "incumbent.runtime" .) "native" | ternary 64 128) | int -}}
 {{- end -}}
 {{- define "incumbent.otherMi" -}}
-{{- $default := eq .Values.image.runtime "native" | ternary 64 256 -}}
+{{- $default := eq (include "incumbent.runtime" .) "native" | ternary 64 256 -}}
 {{- if include "incumbent.proxyPort" . -}}
 {{- /* The socket buffers of a stalled request take up to 96 KiB, and there is a request for each 64 KiB of heap. */ -}}
 {{- $default = add $default (div (mul (min (include "incumbent.heapMi" .) 1024) 3) 2) -}}
@@ -89,7 +99,7 @@ initContainers:
 {{- define "incumbent.container" -}}
 {{- $root := index . 0 -}}
 {{- $arguments := index . 1 -}}
-{{- if eq $root.Values.image.runtime "native" -}}
+{{- if eq (include "incumbent.runtime" $root) "native" -}}
 {{- $arguments = prepend $arguments (printf "-Xmx%sm" (include "incumbent.heapMi" $root)) -}}
 {{- end -}}
 image: {{ include "incumbent.image" $root | quote }}
@@ -111,10 +121,33 @@ resources:
     memory: {{ $memory }}
 {{- end -}}
 
+{{- /* Like incumbent.container, for the checks of an upgrade. They run by default, so they need little CPU, and have the
+     limit that a ResourceQuota or a LimitRange may require. */ -}}
+{{- define "incumbent.checkContainer" -}}
+{{- $container := include "incumbent.container" . | fromYaml -}}
+{{- $_ := set $container.resources.requests "cpu" "100m" -}}
+{{- $_ := set $container.resources.limits "cpu" (default "500m" $container.resources.limits.cpu) -}}
+{{- toYaml $container -}}
+{{- end -}}
+
+{{- /* The metadata of a Job's pod. Takes a list: the root context and the component. */ -}}
+{{- define "incumbent.jobPodMetadata" -}}
+{{- $values := (index . 0).Values -}}
+labels:
+  {{- include "incumbent.selector" . | nindent 2 }}
+  {{- with merge (dict) (default dict $values.jobPodLabels) (default dict $values.podLabels) }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- with $values.jobPodAnnotations }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
 {{- /* Sets the JVM heap size. This overrides the image's percentage, which would leave too little non-heap
      memory. */ -}}
 {{- define "incumbent.jvmEnv" -}}
-{{- if eq .Values.image.runtime "jvm" }}
+{{- if eq (include "incumbent.runtime" .) "jvm" }}
 - name: JAVA_TOOL_OPTIONS
   value: {{ printf "-Xmx%sm %s" (include "incumbent.heapMi" .) .Values.jvmOptions | trim | quote }}
 {{- end }}

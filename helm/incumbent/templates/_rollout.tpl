@@ -14,7 +14,7 @@
 {{- if eq $workload.kind "StatefulSet" -}}
 {{- include "incumbent.checkStatefulSet" . -}}
 {{- else -}}
-{{- if and $writesRoute ($root.Values.upgradeCheck).enabled (not $spec.minReadySeconds) -}}
+{{- if and $writesRoute (include "incumbent.checksUpgrade" .) (not $spec.minReadySeconds) -}}
 {{- /* Helm runs the hook only after it has seen the new pods Ready, so they must not become active and crash first. */ -}}
 {{- $_ := set $spec "minReadySeconds" 10 -}}
 {{- end -}}

@@ -6,6 +6,11 @@
 {{- if ne .Values.incumbent.routing "readiness" }}yes{{ end -}}
 {{- end -}}
 
+{{- /* Returns a non-empty string if the instances need a token and the Role. */ -}}
+{{- define "incumbent.usesApi" -}}
+{{- include "incumbent.writesRoute" . }}{{ include "incumbent.checksAdoption" . -}}
+{{- end -}}
+
 {{- /* The label that the Service selects. With readiness routing, every pod has it and only the leader is Ready. With
      label routing, the leader adds it to its own pod. With endpointslice routing, no pod has it, because the leader
      writes the endpoints itself. The selector is the same in every mode, so changing the mode leaves the Service
@@ -16,21 +21,30 @@ incumbent.io/service: leader
 {{- end -}}
 
 {{- /* Records a pod's routing mode, so that a leader does not remove the routing label from pods that use another
-     mode. */ -}}
+     mode. The adoption check recognizes the pods with Incumbent by this label. */ -}}
 {{- define "incumbent.routingLabel" -}}
 incumbent.io/routing: {{ .Values.incumbent.routing }}
 {{- end -}}
 
 {{- define "incumbent.routingEnv" -}}
 {{- include "incumbent.keyVariable" (list "incumbent.routing" .Values.incumbent.routing) }}
+{{- $fields := dict }}
+{{- if include "incumbent.usesApi" . }}
+{{- $fields = dict "namespace" "metadata.namespace" "pod-name" "metadata.name" "pod-uid" "metadata.uid" }}
+{{- end }}
 {{- if include "incumbent.writesRoute" . }}
-{{- range $key, $field := dict "namespace" "metadata.namespace" "pod-name" "metadata.name" "pod-uid" "metadata.uid"
-    "pod-ips" "status.podIPs" "node-name" "spec.nodeName" }}
+{{- $fields = merge $fields (dict "pod-ips" "status.podIPs" "node-name" "spec.nodeName") }}
+{{- end }}
+{{- range $key, $field := $fields }}
 - name: {{ include "incumbent.variable" (printf "incumbent.kubernetes.%s" $key) }}
   valueFrom:
     fieldRef:
       fieldPath: {{ $field }}
 {{- end }}
+{{- if include "incumbent.checksAdoption" . }}
+{{- include "incumbent.keyVariable" (list "incumbent.kubernetes.workload-selector" .workloadSelector) }}
+{{- end }}
+{{- if include "incumbent.writesRoute" . }}
 {{- $selector := printf "%s\n%s" (include "incumbent.selector" (list . "instance"))
     (include "incumbent.routingLabel" .) }}
 {{- include "incumbent.keyVariable" (list "incumbent.kubernetes.service" (include "incumbent.fullname" .)) }}
@@ -48,7 +62,8 @@ incumbent.io/routing: {{ .Values.incumbent.routing }}
 {{- end }}
 {{- end -}}
 
-{{- /* Grants the routing Role. Takes a list: the root context and the name of the pods' ServiceAccount. */ -}}
+{{- /* Grants the instances' Role. Takes a list: the root context and the name of the pods' ServiceAccount. No subject in
+     this chart names a namespace, so that each is in that of its RoleBinding, wherever the manifest is applied. */ -}}
 {{- define "incumbent.roleBinding" -}}
 {{- $root := index . 0 -}}
 {{- $name := printf "%s-routing" (include "incumbent.fullname" $root) -}}
@@ -65,5 +80,4 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ index . 1 | quote }}
-    namespace: {{ $root.Release.Namespace | quote }}
 {{- end -}}

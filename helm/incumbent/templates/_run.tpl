@@ -43,7 +43,7 @@
     "run" "--http" "--restart" "--kill-mode=mixed"
     (print "--stop-timeout=" (include "incumbent.setting" (list $root "application.stop-timeout"))) -}}
 {{- $launcher = append $launcher (print "--exit-zero=" (default "failure" $root.Values.run.exitZero)) -}}
-{{- if $root.Values.run.exitOnFailure }}{{ $launcher = append $launcher "--exit-on-failure" }}{{ end -}}
+{{- if ne (toString $root.Values.run.exitOnFailure) "false" }}{{ $launcher = append $launcher "--exit-on-failure" }}{{ end -}}
 {{- $_ := set $container "command"
     (concat $launcher (index . 3) (list "--") (default $container.command $root.Values.run.command)) -}}
 {{- $additions := dict "env" (include "incumbent.runEnv" $instance.env | fromJsonArray) "ports" $instance.ports
@@ -96,8 +96,8 @@ resources:
 
 {{- define "incumbent.checkRun" -}}
 {{- if include "incumbent.runContainer" . -}}
-{{- if ne .Values.image.runtime "native" -}}
-{{- fail "run.container needs Incumbent's native image, whose binary runs in your container. Use that image, and set image.runtime=native." -}}
+{{- if ne (include "incumbent.runtime" .) "native" -}}
+{{- fail "run.container needs Incumbent's native image, whose binary runs in your container. Use that image, and remove image.runtime." -}}
 {{- end -}}
 {{- if include "incumbent.isConfigured" (list . "application.socket") -}}
 {{- fail "run.container and incumbent.application.socket are both set, but a wrapped command cannot attach a session. Remove one of them." -}}

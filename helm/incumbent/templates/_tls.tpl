@@ -55,9 +55,6 @@
   value: redis
 - name: QUARKUS_TLS_REDIS_TRUST_STORE_PEM_CERTS
   value: /etc/incumbent/tls/redis/ca.crt
-{{- /* Without this setting, older images reject every connection. */}}
-- name: QUARKUS_TLS_REDIS_HOSTNAME_VERIFICATION_ALGORITHM
-  value: HTTPS
 {{- end }}
 {{- end -}}
 

@@ -16,7 +16,6 @@
 {{- $services = append $services $object -}}
 {{- end -}}
 {{- end -}}
-{{- include "incumbent.volumeWarnings" $workload -}}
 {{- include "incumbent.cpuWarning" (first $workload.spec.template.spec.containers) -}}
 {{- include "incumbent.routeWarnings" (list $root $workload.spec.template $services) -}}
 {{- end -}}
@@ -25,21 +24,6 @@
 {{- define "incumbent.warning" }}
 
 {{ print "WARNING: " . | wrap 120 }}
-{{- end -}}
-
-{{- /* Takes the workload after Incumbent has been added. */ -}}
-{{- define "incumbent.volumeWarnings" -}}
-{{- $owners := dict -}}
-{{- range .spec.volumeClaimTemplates }}{{ $_ := set $owners (toString (.metadata).name) "pod" }}{{ end -}}
-{{- range .spec.template.spec.volumes -}}
-{{- if .ephemeral }}{{ $_ := set $owners .name "pod" }}{{ end -}}
-{{- if and .hostPath (not (has .hostPath.type (list "Socket" "CharDevice"))) }}{{ $_ := set $owners .name "node" }}{{ end -}}
-{{- end -}}
-{{- range (first .spec.template.spec.containers).volumeMounts -}}
-{{- if and (hasKey $owners .name) (not .readOnly) -}}
-{{- include "incumbent.warning" (printf "Each %s has its own volume '%s', so the next leader will not see the files in %s. Keep the program's data in a database or on a ReadWriteMany volume." (get $owners .name) .name .mountPath) -}}
-{{- end -}}
-{{- end -}}
 {{- end -}}
 
 {{- /* The threshold is the one for cpu.limit. Takes the wrapped container. */ -}}

@@ -40,6 +40,30 @@
 {{- $_ := set $root "workloadName" $name -}}
 {{- end -}}
 
+{{- /* Rejects the application's writable volumes that the next leader would not see. Takes a list: the root context, and
+     the workload before Incumbent is added. */ -}}
+{{- define "incumbent.checkVolumes" -}}
+{{- $values := (index . 0).Values -}}
+{{- $spec := (index . 1).spec -}}
+{{- $pod := $spec.template.spec -}}
+{{- $owners := dict -}}
+{{- range $spec.volumeClaimTemplates }}{{ $_ := set $owners (toString (.metadata).name) "pod" }}{{ end -}}
+{{- range concat (default list $pod.volumes) (default list $values.extraVolumes) -}}
+{{- if .ephemeral }}{{ $_ := set $owners .name "pod" }}{{ end -}}
+{{- if and .hostPath (not (has .hostPath.type (list "Socket" "CharDevice"))) }}{{ $_ := set $owners .name "node" }}{{ end -}}
+{{- end -}}
+{{- range $values.perPodVolumes }}{{ $_ := unset $owners . }}{{ end -}}
+{{- $containers := concat (default list $pod.containers) (default list $values.applicationContainers) -}}
+{{- range $pod.initContainers }}{{ if .restartPolicy }}{{ $containers = append $containers . }}{{ end }}{{ end -}}
+{{- range $container := $containers -}}
+{{- range concat (default list .volumeMounts) (default list .volumeDevices) -}}
+{{- if and (hasKey $owners .name) (not .readOnly) -}}
+{{- fail (printf "Each %s has its own volume '%[2]s', so the next leader would not see what the container '%[3]s' writes to %[4]s. Keep that data in a database or on a ReadWriteMany volume. If the next leader does not need it, add '%[2]s' to perPodVolumes in Incumbent's values." (get $owners .name) .name $container.name (default .devicePath .mountPath)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{- /* Takes the pod spec after Incumbent has been added. */ -}}
 {{- define "incumbent.checkInjectedPod" -}}
 {{- range $kind, $items := dict "container" (concat (default list .initContainers) .containers) "volume" .volumes -}}

@@ -1,8 +1,15 @@
 {{- /* Adds Incumbent to a Deployment or StatefulSet: either in this chart or in an application's chart. */ -}}
 
-{{- /* Returns a non-empty string if the instances run in the workload of a parent chart. */ -}}
+{{- /* Returns a non-empty string if the instances run in the workload of a parent chart. By default, they do if
+     run.container names a container that only the parent chart can have. */ -}}
 {{- define "incumbent.embedded" -}}
-{{- if eq (toString (.Values.deployment).enabled) "false" }}yes{{ end -}}
+{{- if kindIs "bool" (.Values.deployment).enabled -}}
+{{- if not .Values.deployment.enabled }}yes{{ end -}}
+{{- else if and (include "incumbent.runContainer" .) (not .Chart.IsRoot) -}}
+{{- $names := list -}}
+{{- range .Values.applicationContainers }}{{ $names = append $names .name }}{{ end -}}
+{{- if not (has .Values.run.container $names) }}yes{{ end -}}
+{{- end -}}
 {{- end -}}
 
 {{- /* Returns a non-empty string if Incumbent joins a pod or a container that the application defines. */ -}}
@@ -11,7 +18,7 @@
 {{- end -}}
 
 {{- /* The public template for an application's chart; see docs/guides/kubernetes-image.md. Takes a list: this chart's
-     context (.Subcharts.incumbent) and the workload as YAML. Renders the workload and its RoleBinding. */ -}}
+     context (.Subcharts.incumbent) and the workload as YAML. Renders the workload, its RoleBinding and its hooks. */ -}}
 {{- define "incumbent.workload" -}}
 {{- include "incumbent.checkWorkloadArguments" . -}}
 {{- $root := index . 0 -}}
@@ -19,13 +26,14 @@
 {{- with $workload := index . 1 | fromYaml -}}
 {{- include "incumbent.checks" $root -}}
 {{- include "incumbent.checkWorkload" (list $root $workload) -}}
+{{- include "incumbent.checkAdoptedReplicas" (list $root $workload) -}}
 {{- $pod := $workload.spec.template.spec -}}
 {{- include "incumbent.addMetadata" (list $workload.spec.template "annotations"
     (dict "kubectl.kubernetes.io/default-container" (first $pod.containers).name)) -}}
 {{- range $root.Values.image.pullSecrets -}}
 {{- $_ := set $pod "imagePullSecrets" (append (default list $pod.imagePullSecrets) (dict "name" .) | uniq) -}}
 {{- end -}}
-{{- if include "incumbent.writesRoute" $root -}}
+{{- if include "incumbent.usesApi" $root -}}
 {{- /* Binding the default ServiceAccount would grant the permissions to unrelated pods. */ -}}
 {{- $account := coalesce $pod.serviceAccountName $pod.serviceAccount "default" -}}
 {{- if eq $account "default" }}{{ $account = include "incumbent.fullname" $root }}{{ end -}}
@@ -33,8 +41,18 @@
 {{- include "incumbent.roleBinding" (list $root $account) }}
 ---
 {{ end -}}
-{{- include "incumbent.inject" (list $root $workload) -}}
+{{- include "incumbent.workloadWithHooks" (list $root $workload) -}}
 {{- end -}}
+{{- end -}}
+
+{{- /* The hooks depend on the workload, which the templates of a subchart cannot see. Takes a list: the root context and
+     the parsed workload. */ -}}
+{{- define "incumbent.workloadWithHooks" -}}
+{{- $rendered := include "incumbent.inject" . -}}
+{{- $injected := list (index . 0) (fromYaml $rendered) -}}
+{{ $rendered }}
+{{- include "incumbent.imageCheck" $injected }}
+{{- include "incumbent.upgradeCheck" $injected }}
 {{- end -}}
 
 {{- /* Renders a workload with Incumbent in it. Takes a list: the root context and the parsed workload. */ -}}
@@ -57,6 +75,8 @@
     (include "incumbent.ownSecretData" $root | sha256sum))) -}}
 {{- /* Some settings depend on the workload. They go into a copy of the values, which other templates do not see. */ -}}
 {{- $copy := set (omit $root "Values") "Values" (deepCopy $root.Values) -}}
+{{- $_ := set $copy "workloadSelector" (include "incumbent.workloadSelector" $workload) -}}
+{{- include "incumbent.checkVolumes" (list $root $workload) -}}
 {{- include "incumbent.injectRollout" (list $copy $workload) -}}
 {{- include "incumbent.injectPod" (list $copy $template.spec) -}}
 {{- include "incumbent.checkInjectedPod" $template.spec -}}
@@ -135,7 +155,7 @@
 {{- /* The pod's security context and token setting belong to the application, so the container gets its own. */ -}}
 {{- $_ := merge $container.securityContext
     (include "incumbent.podSecurity" $root.Values.podSecurity.runAsUser | fromYaml) -}}
-{{- if include "incumbent.writesRoute" $root -}}
+{{- if include "incumbent.usesApi" $root -}}
 {{- $token := include "incumbent.tokenVolume" $root | fromYaml -}}
 {{- $volumes = append $volumes $token -}}
 {{- $path := "/var/run/secrets/kubernetes.io/serviceaccount" -}}

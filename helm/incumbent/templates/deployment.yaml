@@ -1,6 +1,6 @@
 {{- include "incumbent.checks" . -}}
 {{- if not (include "incumbent.embedded" .) }}
-{{ include "incumbent.inject" (list . (include "incumbent.baseDeployment" . | fromYaml)) }}
+{{ include "incumbent.workloadWithHooks" (list . (include "incumbent.baseDeployment" . | fromYaml)) }}
 {{- end }}
 
 {{- /* The parts that an application's chart would provide. _workload.tpl adds the rest. */ -}}

@@ -34,7 +34,7 @@ spec:
     - matches:
         - path:
             type: PathPrefix
-            value: /
+            value: /signals
       backendRefs:
         - name: {{ include "incumbent.fullname" . | quote }}
           port: {{ int .Values.service.port }}

@@ -34,7 +34,7 @@ spec:
                   name: http
           {{- end }}
           {{- end }}
-          - path: /
+          - path: /signals
             pathType: Prefix
             backend:
               service:

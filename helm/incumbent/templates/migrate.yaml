@@ -33,7 +33,8 @@ data:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}
+  {{- $template := include "incumbent.migratePod" . }}
+  name: {{ include "incumbent.versionedName" (list $name $template) }}
   labels:
     {{- include "incumbent.labels" (list . "migrate") | nindent 4 }}
   annotations:
@@ -47,31 +48,26 @@ spec:
   # Keep a failed Job for its log, but delete it eventually, because `helm uninstall` does not delete hooks.
   ttlSecondsAfterFinished: 3600
   template:
-    metadata:
-      labels:
-        {{- include "incumbent.selector" (list . "migrate") | nindent 8 }}
-        {{- with merge (dict) (default dict .Values.jobPodLabels) (default dict .Values.podLabels) }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      {{- with .Values.jobPodAnnotations }}
-      annotations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-    spec:
-      restartPolicy: Never
-      serviceAccountName: {{ $name }}
-      {{- include "incumbent.podBasics" (list . false) | nindent 6 }}
-      {{- include "incumbent.otherPlacement" . | trim | nindent 6 }}
-      {{- include "incumbent.sidecars" .Values.extraContainers | trim | nindent 6 }}
-      containers:
-        - name: migrate
-          {{- include "incumbent.container" (list . (list "migrate")) | nindent 10 }}
-          env:
-            {{- include "incumbent.migrateEnv" . | nindent 12 }}
-          {{- include "incumbent.mounts" (list . (include "incumbent.migrateTlsFiles" . | fromJson)) | trim
-              | nindent 10 }}
-      {{- include "incumbent.volumes" (list . (include "incumbent.migrateTlsFiles" . | fromJson)) | trim | nindent 6 }}
+    {{- $template | nindent 4 }}
 {{- end }}
+{{- define "incumbent.migratePod" -}}
+{{- $files := include "incumbent.migrateTlsFiles" . | fromJson -}}
+metadata:
+  {{- include "incumbent.jobPodMetadata" (list . "migrate") | nindent 2 }}
+spec:
+  restartPolicy: Never
+  serviceAccountName: {{ include "incumbent.fullname" . }}-migrate
+  {{- include "incumbent.podBasics" (list . false) | nindent 2 }}
+  {{- include "incumbent.otherPlacement" . | trim | nindent 2 }}
+  {{- include "incumbent.sidecars" .Values.extraContainers | trim | nindent 2 }}
+  containers:
+    - name: migrate
+      {{- include "incumbent.container" (list . (list "migrate")) | nindent 6 }}
+      env:
+        {{- include "incumbent.migrateEnv" . | nindent 8 }}
+      {{- include "incumbent.mounts" (list . $files) | trim | nindent 6 }}
+  {{- include "incumbent.volumes" (list . $files) | trim | nindent 2 }}
+{{- end -}}
 {{- /* The Job is deleted when it succeeds. A Job left over from a failed attempt is replaced. */ -}}
 {{- define "incumbent.migrateHook" -}}
 helm.sh/hook: pre-install,pre-upgrade

@@ -64,7 +64,7 @@ spec:
             matchLabels:
               {{- include "incumbent.selector" (list $ "instance") | nindent 14 }}
     {{- end }}
-    {{- if include "incumbent.writesRoute" . }}
+    {{- if include "incumbent.usesApi" . }}
     # The Kubernetes API server. It cannot be selected by pod, and the chart does not know its addresses.
     - ports:
         {{- range .Values.networkPolicy.kubernetesApiPorts }}

@@ -1,4 +1,4 @@
-{{- if include "incumbent.writesRoute" . }}
+{{- if and (include "incumbent.writesRoute" .) (ne (toString (.Values.podDisruptionBudget).enabled) "false") }}
 # Evicts one pod at a time. Not created with readiness routing, where it would block node drains.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,11 +1,11 @@
-{{- if include "incumbent.writesRoute" . }}
+{{- if include "incumbent.usesApi" . }}
 {{- $name := printf "%s-routing" (include "incumbent.fullname" .) }}
 {{- $services := compact (list (include "incumbent.fullname" .) (include "incumbent.applicationService" .)) }}
 {{- $slices := list }}
 {{- range $services }}
 {{- $slices = concat $slices (list (printf "%s-leader-ipv4" .) (printf "%s-leader-ipv6" .)) }}
 {{- end }}
-# The minimum permissions that the leader needs to route the Services to itself.
+# The minimum permissions for routing the Services to the leader, and for the adoption check.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -13,6 +13,12 @@ metadata:
   labels:
     {{- include "incumbent.labels" (list . "instance") | nindent 4 }}
 rules:
+  {{- if and (include "incumbent.checksAdoption" .) (ne .Values.incumbent.routing "label") }}
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+  {{- end }}
+  {{- if include "incumbent.writesRoute" . }}
   {{- if eq .Values.incumbent.routing "label" }}
   - apiGroups: [""]
     resources: [pods]
@@ -41,6 +47,7 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]
+  {{- end }}
 {{- if not (include "incumbent.embedded" .) }}
 ---
 {{ include "incumbent.roleBinding" (list . (include "incumbent.fullname" .)) }}

@@ -1,12 +1,13 @@
 // The application of the cluster tests, and the tools that observe it. Without arguments, it is a server that attaches
-// a session or, in the versions "timer", "service" and "broken", knows nothing about leadership. With the argument
-// "recorder", it prints the ticks of all timers, and with "probe", it checks the service's line protocol. With an http
-// or tcp URL, it sends requests to that URL until it is killed.
+// a session or, in the versions "timer", "lingering", "unready", "service" and "broken", knows nothing about
+// leadership. With the argument "recorder", it prints the ticks of all timers, and with "probe", it checks the service's
+// line protocol. With an http or tcp URL, it sends requests to that URL until it is killed.
 package main
 
 import (
 	"log"
 	"os"
+	"time"
 )
 
 func main() {
@@ -14,6 +15,11 @@ func main() {
 	switch {
 	case len(os.Args) == 1 && version == "timer":
 		runTimer()
+	case len(os.Args) == 1 && version == "lingering":
+		lingerAfterSigterm()
+		runTimer()
+	case len(os.Args) == 1 && version == "unready":
+		time.Sleep(24 * time.Hour)
 	case len(os.Args) == 1 && (version == "service" || version == "broken"):
 		runService(version)
 	case len(os.Args) == 1:

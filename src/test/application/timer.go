@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"os/signal"
 	"strconv"
 	"syscall"
 	"time"
@@ -32,6 +33,17 @@ func runTimer() {
 		http.HandleFunc("/", respondWith(identity))
 	})
 	log.Fatal(http.ListenAndServe(":3000", nil))
+}
+
+// lingerAfterSigterm keeps the process working for longer than a new pod needs to start and to be elected.
+func lingerAfterSigterm() {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGTERM)
+	go func() {
+		<-signals
+		time.Sleep(20 * time.Second)
+		os.Exit(0)
+	}()
 }
 
 // respondWith rejects an order that appears to come from localhost, because only remote clients send orders.

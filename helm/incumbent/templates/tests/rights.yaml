@@ -1,10 +1,11 @@
 {{- if .Values.tests.enabled }}
-{{- $rules := dict "one-endpoint" (dict "apiGroups" (list "discovery.k8s.io") "resources" (list "endpointslices")
-    "verbs" (list "list")) }}
+{{- $endpoints := dict "apiGroups" (list "discovery.k8s.io") "resources" (list "endpointslices") "verbs" (list "list") }}
+{{- $rulesByTest := dict "one-endpoint" (list $endpoints) }}
 {{- if include "incumbent.testsFailover" . }}
-{{- $_ := set $rules "failover" (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "delete")) }}
+{{- $_ := set $rulesByTest "failover"
+    (list $endpoints (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "delete"))) }}
 {{- end }}
-{{- range $test, $rule := $rules }}
+{{- range $test, $rules := $rulesByTest }}
 {{- $name := printf "%s-test-%s" (include "incumbent.fullname" $) $test }}
 ---
 # Exists only while the test runs.
@@ -27,7 +28,7 @@ metadata:
   annotations:
     {{- include "incumbent.testHook" "-10" | nindent 4 }}
 rules:
-  {{- toYaml (list $rule) | nindent 2 }}
+  {{- toYaml $rules | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -44,6 +45,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ $name }}
-    namespace: {{ $.Release.Namespace | quote }}
 {{- end }}
 {{- end }}

@@ -5,7 +5,6 @@ import static io.incumbent.kubernetes.Cluster.await;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.Optional;
 
 /** A fault that affects the leader or the whole Helm release while it is receiving requests. */
 public enum LeaderFault implements Disruption {
@@ -85,15 +84,13 @@ public enum LeaderFault implements Disruption {
         @Override
         public void inject(Namespace namespace, Release release, Pod leader) {
             var pods = release.pods();
-            var previousLeader = release.leaderId();
+            long previousTerm = release.leaderTerm().orElse(0L);
             try {
                 pods.forEach(namespace.cluster()::blockApi);
                 sendOsSignal(namespace, leader, "KILL");
                 await("a new leader")
                         .atMost(TIMEOUT)
-                        .until(() -> release.leaderId()
-                                .filter(current -> !previousLeader.equals(Optional.of(current)))
-                                .isPresent());
+                        .until(() -> release.leaderTerm().orElse(0L) > previousTerm);
             } finally {
                 pods.forEach(namespace.cluster()::unblockApi);
             }

@@ -142,7 +142,13 @@ public final class Namespace implements AutoCloseable {
 
     /** Sends a GET request to a pod through the API server, and returns the response body. */
     String getFromPod(String podName, int port, String path) {
-        return kubectl("get", "--raw", "/api/v1/namespaces/%s/pods/%s:%d/proxy%s".formatted(name, podName, port, path));
+        return tryGetFromPod(podName, port, path).expectSuccess();
+    }
+
+    /** Like {@link #getFromPod}. The command fails unless the response has a status of 2xx. */
+    CommandOutput tryGetFromPod(String podName, int port, String path) {
+        var url = "/api/v1/namespaces/%s/pods/%s:%d/proxy%s".formatted(name, podName, port, path);
+        return tryRun("kubectl", "get", "--raw", url);
     }
 
     /** Returns the Service's URL with its cluster IP, which spares the cluster a DNS lookup for each connection. */

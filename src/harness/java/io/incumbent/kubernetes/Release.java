@@ -75,15 +75,15 @@ public final class Release {
         return namespace.pods(selector());
     }
 
-    /** Returns the ID of the instance that reports being the leader, whether or not the Service routes to it. */
-    public Optional<String> leaderId() {
+    /** Returns the term of the instance that reports being the leader, whether or not the Service routes to it. */
+    public Optional<Long> leaderTerm() {
         return pods().stream()
                 .map(pod -> namespace.tryRun(
                         "kubectl", "get", "--raw", LEADERSHIP_PATH.formatted(namespace.name(), pod.name())))
                 .filter(CommandOutput::succeeded)
                 .map(response -> new JsonObject(response.out()))
                 .filter(response -> response.getString("role").equals("leader"))
-                .map(response -> response.getString("instance"))
+                .map(response -> response.getLong("term"))
                 .findFirst();
     }
 

@@ -51,7 +51,7 @@ public record TestImages(
         return List.of("--set", imageValues("", jvm));
     }
 
-    private static String imageValues(String prefix, String image) {
+    static String imageValues(String prefix, String image) {
         int colon = image.lastIndexOf(':');
         return "%1$simage.repository=%2$s,%1$simage.tag=%3$s"
                 .formatted(prefix, image.substring(0, colon), image.substring(colon + 1));

@@ -44,6 +44,16 @@ public record ApplicationChart(Path directory) {
         Files.writeString(guideValues(), guideBlock("# orders-values.yaml"));
     }
 
+    /** Wraps the command with only the required edits and values. */
+    public void wrapWithDefaults() throws IOException {
+        var service = Files.readString(directory.resolve(SERVICE));
+        addIncumbent(guideBlock("# Chart.yaml"), guideBlock("# " + DEPLOYMENT), guideBlock("# " + SERVICE));
+        Files.writeString(directory.resolve(SERVICE), service);
+        Files.writeString(
+                guideValues(),
+                "incumbent: {run: {container: orders, command: [/application]}, stores: {existingSecret: stores}}");
+    }
+
     /** Like {@link #wrapCommand}, but replaces the {@code run} value with a session, as the reference describes. */
     void attachSession() throws IOException {
         wrapCommand();

@@ -137,7 +137,7 @@ class ChartIntakeRoutingTest {
             routes.add("Exact " + path + " " + INTAKE);
             routes.add("Exact " + path + "/ " + INTAKE);
         }
-        routes.add("Prefix / " + LEADER);
+        routes.add("Prefix /signals " + LEADER);
         assertThat(ingress).isEqualTo(routes);
         assertThat(httpRoute).isEqualTo(routes);
         if (expected.length > 0) {

@@ -65,7 +65,7 @@ class ChartLeaseStoreTest {
         assertThat(environment(manifests.instance().container()))
                 .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through")
                 .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE_LIMIT", "10m");
-        assertThat(manifests.findOne("Job", "-migrate").toString()).doesNotContain("OUTAGE");
+        assertThat(manifests.job("migrate").toString()).doesNotContain("OUTAGE");
     }
 
     @Test
@@ -90,9 +90,10 @@ class ChartLeaseStoreTest {
     }
 
     private static List<JsonNode> withoutDeployment(Manifests manifests) {
-        var deployment = manifests.deployment();
+        // The image check is a copy of the Deployment's pod.
+        var excluded = List.of(manifests.deployment(), manifests.job("image-check"));
         return manifests.objects().stream()
-                .filter(object -> !object.equals(deployment))
+                .filter(object -> !excluded.contains(object))
                 .toList();
     }
 }

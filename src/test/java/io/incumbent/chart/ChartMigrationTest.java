@@ -65,7 +65,8 @@ class ChartMigrationTest {
     void replacesInstancesPasswordFromExtraEnv() throws Exception {
         var job = jobEnvironment(
                 "stores.secretKeys.databasePassword=",
-                "extraEnv[0].name=INCUMBENT_DATABASE_PASSWORD,extraEnv[0].value=secret",
+                "extraEnv[0].name=INCUMBENT_DATABASE_PASSWORD",
+                "extraEnv[0].valueFrom.secretKeyRef.name=instances,extraEnv[0].valueFrom.secretKeyRef.key=password",
                 "extraEnv[1].name=TZ,extraEnv[1].value=UTC");
 
         assertThat(job)
@@ -90,7 +91,7 @@ class ChartMigrationTest {
     private static Map<String, String> jobEnvironment(String... values) throws Exception {
         var manifests = HelmChart.render(
                 List.of("--values", "helm/incumbent/ci/migrate-values.yaml", "--set-string", String.join(",", values)));
-        return Manifests.environment(manifests.findOne("Job", "-migrate").at("/spec/template/spec/containers/0"));
+        return Manifests.environment(manifests.job("migrate").at("/spec/template/spec/containers/0"));
     }
 
     /** Runs the migration, which only the owner has the privileges for. */

@@ -192,8 +192,8 @@ class ChartOptionsTest {
                 "--set", "podLabels.team=payments,podAnnotations.sidecar\\.istio\\.io/nativeSidecar=x",
                 "--set", "affinity.nodeAffinity.a=b,affinity.podAntiAffinity.a=b,tolerations[0].key=dedicated"));
 
-        assertThat(customized.pods()).hasSize(6);
-        assertThat(bundled.pods()).hasSize(4);
+        assertThat(customized.pods()).hasSize(7);
+        assertThat(bundled.pods()).hasSize(5);
         for (var pod : Stream.of(customized, bundled)
                 .flatMap(manifests -> manifests.pods().stream())
                 .toList()) {
@@ -237,8 +237,8 @@ class ChartOptionsTest {
     void runsDatabaseProxyAsNativeSidecar() throws Exception {
         for (var pod : HelmChart.render(SIDECAR_VALUES).pods()) {
             var sidecar = pod.spec().path("initContainers").path(0);
-            if (pod.component().equals("test")) {
-                assertThat(sidecar.isMissingNode()).as(pod.owner()).isTrue();
+            if (List.of("test", "image-check").contains(pod.component())) {
+                assertThat(sidecar.has("restartPolicy")).as(pod.owner()).isFalse();
                 continue;
             }
             assertThat(pod.spec().path("containers")).as(pod.owner()).hasSize(1);
@@ -394,7 +394,7 @@ class ChartOptionsTest {
         var externalNotes = HelmChart.notes(external, arguments("incumbent.signals.authentication=none"));
 
         assertThat(bundledNotes)
-                .contains("http://demo-incumbent-instances.web:8080/leadership", "helm test demo", "--wait")
+                .contains("port-forward service/demo-incumbent-instances 8080", "helm test demo", "--wait")
                 .contains("only one replica", "The bundled stores", "rejects all senders", "With readiness routing");
         assertThat(externalNotes)
                 .contains("Anyone can send signals", "rollout restart deployment/demo-incumbent")

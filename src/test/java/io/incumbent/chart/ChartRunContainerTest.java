@@ -63,7 +63,7 @@ class ChartRunContainerTest {
         assertThat(container.properties()).containsAll(YAML.readTree(fields).properties());
         assertThat(container.path("command"))
                 .map(JsonNode::asText)
-                .endsWith("--stop-timeout=30s", "--exit-zero=failure", "--", "serve");
+                .endsWith("--stop-timeout=30s", "--exit-zero=failure", "--exit-on-failure", "--", "serve");
         assertThat(names(container.path("ports"))).containsExactly("http", "incumbent-http", "incumbent-mgmt");
         assertThat(timings(container)).containsOnly("unset");
     }

@@ -144,9 +144,9 @@ class ChartRunTest {
     }
 
     @Test
-    void exitsOnFailureOnlyIfRequested() throws Exception {
+    void exitsOnFailureUnlessThatIsTurnedOff() throws Exception {
         assertThat(command(pod(chart.render()))).contains("--exit-on-failure");
-        assertThat(command(pod(chart.render("incumbent.run.exitOnFailure=null"))))
+        assertThat(command(pod(chart.render("incumbent.run.exitOnFailure=false"))))
                 .doesNotContain("--exit-on-failure");
     }
 
@@ -154,9 +154,9 @@ class ChartRunTest {
     @CsvSource(delimiter = '|', textBlock = """
             run.container=order | containers are [orders]
             run.container= | Name the container
-            run.container=,incumbent.run.command=null | run.exitOnFailure is set without run.container
+            run.container=,incumbent.run.command=null,incumbent.run.exitOnFailure=true | exitOnFailure is set without
             run.command=null | docker image inspect
-            image.runtime=jvm | set image.runtime=native
+            image.runtime=jvm | needs Incumbent's native image
             incumbent.application.socket=/run/incumbent/a | cannot attach a session
             extraEnv[0].name=POD_NAME | would also reach the program
             extraEnv[0].name=INCUMBENT_APPLICATION_STOP_TIMEOUT | Set the value
@@ -164,7 +164,9 @@ class ChartRunTest {
             rollout.terminationGracePeriodSeconds=100 | can take 240 seconds
             """)
     void rejectsValuesThatCannotWork(String value, String message) throws Exception {
-        assertThat(chart.template("incumbent." + value).output()).contains(message);
+        assertThat(chart.template("incumbent.deployment.enabled=false", "incumbent." + value)
+                        .output())
+                .contains(message);
     }
 
     @Test

@@ -105,7 +105,7 @@ class ChartTemplateTest {
     @MethodSource("values")
     void podsRunWithLeastPrivilege(Path values) throws Exception {
         var manifests = HelmChart.render(values);
-        var tokenOwnerPattern = "Job .*-upgrade-check|Pod .*-test-(one-endpoint|failover)"
+        var tokenOwnerPattern = "Job .*-upgrade-check-.*|Pod .*-test-(one-endpoint|failover)-.*"
                 + (manifests.routing().equals("readiness") ? "" : "|Deployment .*");
         for (var pod : manifests.pods()) {
             assertThat(pod.spec().at("/securityContext/runAsNonRoot").asBoolean())
@@ -129,7 +129,9 @@ class ChartTemplateTest {
                     .isEqualTo(pod.owner().matches(tokenOwnerPattern));
             var resources = pod.container().path("resources");
             assertThat(resources.at("/limits/memory")).isEqualTo(resources.at("/requests/memory"));
-            assertThat(resources.at("/limits").has("cpu")).as(pod.owner()).isFalse();
+            assertThat(resources.at("/limits").has("cpu"))
+                    .as(pod.owner())
+                    .isEqualTo(pod.owner().contains("-check-"));
         }
     }
 
@@ -190,7 +192,7 @@ class ChartTemplateTest {
                 .filter(object -> hook(object).equals("pre-install,pre-upgrade"))
                 .map(object -> object.path("kind").asText() + " " + name(object))
                 .collect(Collectors.toSet());
-        var jobs = manifests.all("Job").stream().filter(job -> !hook(job).equals("post-upgrade"));
+        var jobs = manifests.all("Job").stream().filter(job -> hook(job).startsWith("pre-install"));
         for (var job : jobs.toList()) {
             var pod = job.at("/spec/template/spec");
             assertThat(hooks)

@@ -38,18 +38,6 @@ class ChartWarningsTest {
         assertThat(chart.notes(NO_PROXY, "resources.limits.cpu=250m")).doesNotContain("WARNING");
     }
 
-    @Test
-    void warnsAboutPerPodVolumeThatProgramWrites() throws Exception {
-        chart.edit(
-                DEPLOYMENT,
-                text -> text.replace("kind: Deployment", "kind: StatefulSet")
-                        .replace("\nspec:", "\nspec:\n  volumeClaimTemplates: [metadata: {name: data}]"));
-        chart.addValues("volumeMounts: [{name: data, mountPath: /data}]");
-
-        assertThat(chart.notes()).contains("WARNING: Each pod has its own volume 'data'", "/data");
-        assertThat(chart.notes("volumeMounts[0].readOnly=true")).doesNotContain("WARNING");
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             resources.limits.cpu=0.2 | has a CPU limit of 450m
@@ -106,7 +94,7 @@ class ChartWarningsTest {
     }
 
     @Test
-    void incumbentsOwnNotesWarnAboutUnroutedPortAndLoopbackTarget() throws Exception {
+    void incumbentsOwnNotesWarnAboutUnroutedPort() throws Exception {
         var values =
                 "image.runtime=native,bundled.enabled=true,run.container=a,run.command={a},incumbent.routing=label,"
                         + "applicationContainers[0].name=a,applicationContainers[0].image=a,"
@@ -115,7 +103,7 @@ class ChartWarningsTest {
                         + "incumbent.proxy.port=8081,incumbent.proxy.target=http://localhost:3000";
 
         assertThat(HelmChart.notes(directory.resolve("copy"), List.of("--set", values)))
-                .containsOnlyOnce("WARNING: The port")
-                .contains("The port 1883/TCP", "WARNING: incumbent.proxy.target is a loopback address");
+                .containsOnlyOnce("WARNING")
+                .contains("The port 1883/TCP");
     }
 }

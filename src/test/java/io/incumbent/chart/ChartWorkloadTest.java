@@ -199,8 +199,8 @@ class ChartWorkloadTest {
     }
 
     @Test
-    void readinessRoutingNeedsNoPermissions() throws Exception {
-        var manifests = chart.render("incumbent.incumbent.routing=readiness");
+    void readinessRoutingNeedsNoPermissionsWithoutAdoptionCheck() throws Exception {
+        var manifests = chart.render("incumbent.incumbent.routing=readiness,incumbent.adoptionCheck.enabled=false");
 
         assertThat(manifests.permissions("")).isEmpty();
         assertThat(names(pod(manifests).path("volumes"))).doesNotContain("incumbent-token");

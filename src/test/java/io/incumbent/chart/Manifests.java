@@ -47,6 +47,14 @@ record Manifests(List<JsonNode> objects) {
         return found.getFirst();
     }
 
+    /** Returns the Job of a hook, such as {@code migrate}. Its name ends with a hash. */
+    JsonNode job(String hook) {
+        return all("Job").stream()
+                .filter(job -> name(job).matches("demo-incumbent-" + hook + "-\\p{XDigit}{8}"))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("there is no Job for the hook " + hook));
+    }
+
     JsonNode deployment() {
         return findOne("Deployment", "");
     }

@@ -32,13 +32,11 @@ class AdoptionTest {
     @Test
     void adoptionAndRemovalNeverRunTwoCopies() throws IOException {
         withRunningRelease((namespace, orders, client) -> {
-            var commands = ApplicationChart.guideBlock("kubectl scale deployment")
-                    .lines()
-                    .toList();
             var oldReplicaSet = namespace.kubectl("get", "replicasets", "-o", "jsonpath={.items[0].metadata.name}");
 
-            commands.forEach(command -> run(command, namespace, orders));
-            awaitTermAfter(0, orders, client);
+            assertThat(upgrade(orders, "--wait").err()).contains("raises its replicas from 1 to 2");
+            adopt(namespace, orders);
+            long term = awaitTermAfter(0, orders, client);
             client.takeTraffic("adoption");
             assertThat(namespace
                             .kubectl(
@@ -51,22 +49,22 @@ class AdoptionTest {
                     .as("pods that the old ReplicaSet has created")
                     .hasSize(1);
 
-            commands.subList(0, 2).forEach(command -> run(command, namespace, orders));
+            stopRelease(namespace);
             namespace.tryRun(Orders.HELM, "rollback", NAME, "1", "--wait").expectSuccess();
             client.awaitResponder(responder -> responder.term() == 0);
+
+            adopt(namespace, orders); // This time, the group already has a term.
+            awaitTermAfter(term, orders, client);
             assertThat(new TickRecorder(namespace).runs())
                     .extracting(run -> run.term() > 0)
-                    .containsExactly(false, true, false);
+                    .containsExactly(false, true, false, true);
         });
     }
 
     @Test
     void recreateDoesNotWaitForSuccessor() throws IOException {
         withRunningRelease((namespace, orders, client) -> {
-            ApplicationChart.guideBlock("kubectl scale deployment")
-                    .lines()
-                    .limit(2)
-                    .forEach(command -> run(command, namespace, orders));
+            stopRelease(namespace);
             upgrade(orders, "--atomic --set=incumbent.strategy.type=Recreate").expectSuccess();
             long term = awaitTermAfter(0, orders, client);
 
@@ -89,13 +87,18 @@ class AdoptionTest {
         });
     }
 
-    /** Runs a command of the guide, with the test's chart and values. */
-    private static void run(String command, Namespace namespace, Orders orders) {
-        if (command.startsWith("helm ")) {
-            upgrade(orders, command.replaceFirst(".*run.yaml ", "")).expectSuccess();
-        } else {
-            namespace.kubectl(command.replaceFirst("^kubectl ", "").split(" "));
-        }
+    /** Adds Incumbent and then a standby, as the manual describes. */
+    private static void adopt(Namespace namespace, Orders orders) {
+        upgrade(orders, "--set=replicaCount=1").expectSuccess();
+        assertThat(namespace.pods(Orders.SELECTOR)).hasSize(1);
+        upgrade(orders, "--atomic").expectSuccess();
+    }
+
+    private static void stopRelease(Namespace namespace) throws IOException {
+        ApplicationChart.guideBlock("kubectl scale deployment")
+                .lines()
+                .forEach(command ->
+                        namespace.kubectl(command.replaceFirst("^kubectl ", "").split(" ")));
     }
 
     private void withRunningRelease(Steps steps) throws IOException {

@@ -89,7 +89,7 @@ final class ComparedRelease implements AutoCloseable {
     }
 
     CommandOutput helmTest() {
-        return namespace.tryRun(Orders.HELM, "test", NAME, "--filter=name=orders-incumbent-test-one-endpoint");
+        return namespace.tryRun(Orders.HELM, "test", NAME, "--filter=!name=orders-test-connection");
     }
 
     /** Each event gets a new client, so that the connection tracking of an earlier outage cannot affect it. */

@@ -4,8 +4,6 @@ import static io.incumbent.kubernetes.Cluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.chart.ApplicationChart;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +59,12 @@ final class Orders {
         useDependency();
     }
 
+    /** Adds Incumbent to the chart with only {@code run} and the required values, and leaves its Service unchanged. */
+    void wrapWithDefaults() throws IOException {
+        chart.wrapWithDefaults();
+        useDependency();
+    }
+
     private void useDependency() throws IOException {
         var checkout = Files.createSymbolicLink(
                 chart.directory().resolveSibling("incumbent"), Path.of("").toAbsolutePath());
@@ -99,15 +103,22 @@ final class Orders {
     String assertLeaderAndStandby() {
         var pods = namespace.pods(SELECTOR);
         assertThat(pods).hasSize(2).noneMatch(Pod::terminating);
-        var instances = new JsonArray(namespace.getFromPod(pods.getFirst().name(), 8080, "/instances"))
-                .stream().map(JsonObject.class::cast).toList();
-        assertThat(instances).anyMatch(instance -> instance.getBoolean("mayTakeOver"));
-        var leaders = instances.stream()
-                .filter(instance -> instance.getBoolean("leader"))
-                .toList();
+        assertThat(podsThatAccept("/follower", pods)).hasSize(1);
+        var leaders = podsThatAccept("/leader", pods);
         assertThat(leaders).hasSize(1);
         pods.forEach(namespace::keepLogs); // The next change deletes the pods whose logs would explain its failure.
-        return leaders.getFirst().getString("hostname");
+        return leaders.getFirst();
+    }
+
+    void awaitLeaderAndStandby() {
+        await("a leader and a standby").atMost(Duration.ofMinutes(3)).untilAsserted(this::assertLeaderAndStandby);
+    }
+
+    private List<String> podsThatAccept(String path, List<Pod> pods) {
+        return pods.stream()
+                .map(Pod::name)
+                .filter(name -> namespace.tryGetFromPod(name, 8080, path).succeeded())
+                .toList();
     }
 
     /** Waits until only a leader and a standby are left, and the Service routes only to the leader. */

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleaseTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final String MIGRATION = "app.kubernetes.io/component=migrate";
 
     /**
      * Faults that remove the leader in similar ways. To save time, each test run injects only one of them, chosen by
@@ -73,10 +74,11 @@ class ReleaseTest {
                 "4m");
 
         assertThat(output.succeeded()).as(output.combinedOutput()).isFalse();
-        assertThat(routedRelease.namespace().kubectl("logs", "job/" + release.name() + "-migrate"))
+        assertThat(routedRelease.namespace().kubectl("logs", "--selector", MIGRATION, "--tail=-1"))
                 .contains("incumbent.database.password")
                 .doesNotContain("wrong-password");
         assertThat(release.pods()).extracting(Pod::name).isEqualTo(before);
+        routedRelease.namespace().kubectl("delete", "jobs", "--selector", MIGRATION); // Its TTL is one hour.
     }
 
     /** Pairs each fault with the routing mode in which it is most likely to expose a bug. */
@@ -135,6 +137,8 @@ class ReleaseTest {
                                 .namespace()
                                 .objectsNamed(routedRelease.release().name()))
                         .isNotEmpty()
-                        .noneMatch(object -> object.contains("-migrate") || object.contains("-leader-")));
+                        .noneMatch(object -> object.contains("-migrate")
+                                || object.contains("-image-check")
+                                || object.contains("-leader-")));
     }
 }
