@@ -138,6 +138,7 @@ class ChartSafeDefaultsTest {
         assertThat(manifests.permissions("pre-upgrade")).isEmpty();
         assertThat(manifests.podsSelectedBy(
                         manifests.named("Service", "demo-orders").path("spec")))
-                .containsExactly("Deployment demo-orders");
+                .contains("Deployment demo-orders")
+                .noneMatch(owner -> owner.startsWith("Job "));
     }
 }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A Deployment in a fake cluster, whose new pods {@code a} and {@code b} start out as standbys without a leader.
@@ -30,7 +31,7 @@ final class FakeRelease implements AutoCloseable {
     private final HttpReceiver instances = HttpReceiver.start();
     private final Map<String, Integer> failureCounts = new ConcurrentHashMap<>();
     private volatile Optional<String> leader = Optional.empty();
-    private volatile int term;
+    private final AtomicInteger term = new AtomicInteger();
 
     volatile String workState = "running";
     volatile Instant podsCreatedAt = NOW;
@@ -106,7 +107,7 @@ final class FakeRelease implements AutoCloseable {
     }
 
     void elect(String pod) {
-        term++;
+        term.incrementAndGet();
         leader = Optional.of(pod);
     }
 
@@ -128,10 +129,10 @@ final class FakeRelease implements AutoCloseable {
         var status = JsonNodeFactory.instance
                 .objectNode()
                 .put("role", isLeader ? "leader" : "follower")
-                .put("term", isLeader ? Integer.valueOf(term) : null)
+                .put("term", isLeader ? Integer.valueOf(term.get()) : null)
                 .putNull("leader")
                 .put("asOf", NOW.toString());
-        leader.ifPresent(_ -> status.putObject("leader").put("term", term));
+        leader.ifPresent(_ -> status.putObject("leader").put("term", term.get()));
         status.putObject("work")
                 .put("state", isLeader ? workState : "stopped")
                 .put("failureCount", failureCounts.getOrDefault(pod, 0))
