@@ -19,8 +19,8 @@ import java.util.Optional;
  * failed: ...} to standard error. The exit code is 0 on success, 1 on failure, and 2 if the settings are invalid.
  *
  * <p>{@code one-endpoint} needs permission to list EndpointSlices, and {@code failover} also needs permission to
- * delete pods. Both use {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}, which Kubernetes sets. The two
- * webhook tests need no service account. Each of them stores one signal with a key that starts with
+ * delete pods. Both use {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}, which Kubernetes sets. The
+ * two webhook tests need no service account. Each of them stores one signal with a key that starts with
  * {@code smoke-test-}, which is delivered like any other signal.
  */
 public final class SmokeTestCommand {

@@ -24,7 +24,7 @@
  *
  * <h2>Adoption</h2>
  *
- * <p>A rollout that adds Incumbent to a workload starts the new pods while the old ones still work. {@code AdoptionGate}
- * keeps the instance from bidding until those are gone.
+ * <p>A rollout that adds Incumbent to a workload starts the new pods while the old ones still work.
+ * {@code AdoptionGate} keeps the instance from bidding until those are gone.
  */
 package io.incumbent.election.routing;

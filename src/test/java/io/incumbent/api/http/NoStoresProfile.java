@@ -93,6 +93,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.webhook.dispatch.queue.PostgresManualRetry",
                         "io.incumbent.webhook.dispatch.queue.QueueMaintenance",
                         "io.incumbent.election.routing.Routing",
+                        "io.incumbent.election.routing.AdoptionCheck",
                         "io.incumbent.election.routing.KubernetesWriters",
                         "io.incumbent.platform.database.query.QueryRunner",
                         "io.incumbent.election.history.PostgresLeadershipQueries",
