@@ -95,7 +95,7 @@ class AdoptionTest {
     }
 
     private static void stopRelease(Namespace namespace) throws IOException {
-        ApplicationChart.guideBlock("kubectl scale deployment")
+        ApplicationChart.guideBlock("kubectl scale deployment/orders --replicas=0")
                 .lines()
                 .forEach(command ->
                         namespace.kubectl(command.replaceFirst("^kubectl ", "").split(" ")));

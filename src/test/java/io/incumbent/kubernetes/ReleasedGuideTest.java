@@ -50,6 +50,7 @@ class ReleasedGuideTest {
                     deploy(orders, chart, images.nativeImage().orElseThrow());
                     namespace.tryRun(Orders.HELM, "rollback", NAME, "--wait").expectSuccess();
                     orders.awaitSettled();
+                    client.awaitRecovery();
 
                     assertThat(client.takeTraffic("upgrade and rollback").failures())
                             .isEmpty();
