@@ -1,5 +1,6 @@
 package io.incumbent.proxy;
 
+import io.incumbent.platform.network.ProxyHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
@@ -16,18 +17,21 @@ final class ForwardingHeaders {
     static final AsciiString FORWARDED_FOR = AsciiString.cached("X-Forwarded-For");
 
     /** The headers from which common frameworks take the client's address. */
-    private static final Pattern ADDRESS_HEADER = Pattern.compile(
-            "(?i)(x.(original.)?)?forwarded(.for)?" + "|(x.(cluster.)?|true.|cf.|fastly.)?(real|client|connecting).ip");
-
-    private static final Pattern FORWARDING_HEADER = Pattern.compile(ADDRESS_HEADER + "|x.forwarded.+|via");
+    private static final Pattern ADDRESS_HEADER = Pattern.compile("(?i)(x.(original.)?)?forwarded(.for)?"
+            + "|(.+[\\W_])?(real|client|connecting).ip|x.envoy.external.address");
 
     /** An entry of a list, or a parameter of {@code Forwarded}. */
     private static final Pattern ENTRY = Pattern.compile("[^,;\\s]+");
 
-    /** Matches the text around the host in an entry such as {@code for="[::1]:80"}. */
-    private static final Pattern AROUND_HOST = Pattern.compile("^for=|[\"\\\\\\[]|].*");
+    /** Matches the text around the host in an entry such as {@code for="[::1%lo]:80"}. */
+    private static final Pattern AROUND_HOST = Pattern.compile("^for=|[\"\\\\\\[]|[]%].*");
 
-    private static final Pattern LOOPBACK_NAME = Pattern.compile("(localhost\\.?|127\\.[\\d.]*)(:\\w*)?");
+    /**
+     * Matches what only lenient parsers read as an address, such as {@code 0x7f000001} or {@code 0177.1}. No proxy
+     * writes an address in hexadecimal, in octal or as one number, so all of those count as loopback.
+     */
+    private static final Pattern LENIENT_LOOPBACK = Pattern.compile(
+            "(localhost\\.?|127\\.[\\dxa-f.]*" + "|0[\\dx][\\dxa-f.]*|\\d{8,}|::ffff:(127\\.|0)[\\dxa-f.]*)(:\\w*)?");
 
     private ForwardingHeaders() {}
 
@@ -38,13 +42,13 @@ final class ForwardingHeaders {
      *     request, but leaves no loopback address in that of a remote one
      */
     static boolean indicateRemoteClient(HttpHeaders headers, boolean fromStandby) {
-        var forwarding = FORWARDING_HEADER.matcher("");
         for (var entries = headers.iteratorCharSequence(); entries.hasNext(); ) {
             var header = entries.next();
             boolean namesLocalClient = fromStandby
                     && FORWARDED_FOR.contentEqualsIgnoreCase(header.getKey())
                     && ENTRY.matcher(header.getValue()).results().allMatch(entry -> isLoopback(entry.group()));
-            if (!namesLocalClient && forwarding.reset(header.getKey()).matches()) {
+            boolean isOwnHeader = AsciiString.contentEqualsIgnoreCase(Headers.FORWARDED, header.getKey());
+            if (!namesLocalClient && !isOwnHeader && ProxyHeaders.indicatesForwarding(header.getKey())) {
                 return true;
             }
         }
@@ -85,8 +89,11 @@ final class ForwardingHeaders {
 
     private static boolean isLoopback(String entry) {
         var host = AROUND_HOST.matcher(entry.toLowerCase(Locale.ROOT)).replaceAll("");
+        if (LENIENT_LOOPBACK.matcher(host).matches()) {
+            return true;
+        }
         // Unlike the JDK's parser, Netty's throws no exception, which would be slow for thousands of invalid entries.
         var address = NetUtil.createInetAddressFromIpAddressString(host);
-        return address == null ? LOOPBACK_NAME.matcher(host).matches() : address.isLoopbackAddress();
+        return address != null && address.isLoopbackAddress();
     }
 }

@@ -14,6 +14,8 @@ class ForwardingHeadersTest {
     @CsvSource(delimiter = '|', textBlock = """
             X-Forwarded-For  | 127.0.0.1, 10.0.0.1,::1              | 192.0.2.7, 10.0.0.1,192.0.2.7
             X_Forwarded_For  | 127.1, 127.0.0.1:80, LocalHost       | 192.0.2.7, 192.0.2.7, 192.0.2.7
+            X-Forwarded-For  | ::1%lo, 2130706433, 0x7f000001       | 192.0.2.7, 192.0.2.7, 192.0.2.7
+            Fly-Client-IP    | 0177.0.0.1, ::ffff:0x7f.1            | 192.0.2.7, 192.0.2.7
             X-Real-IP        | ::ffff:127.0.0.1                     | 192.0.2.7
             Client-IP        | [0:0:0:0:0:0:0:1]:80                 | 192.0.2.7
             Forwarded        | For="[::1]:80";host=localhost        | for=192.0.2.7;host=localhost
@@ -44,6 +46,9 @@ class ForwardingHeadersTest {
     @CsvSource({
         "Accept, text/plain, false, false",
         "Via, 1.1 nginx, false, true",
+        "Incumbent-Request-Id, 1, false, true",
+        "X-Envoy-External-Address, 192.0.2.7, false, true",
+        "Incumbent-Forwarded, web-1, true, false",
         "X-Forwarded-Proto, https, false, true",
         "X-Forwarded-For, 127.0.0.1, false, true",
         "X-Forwarded-For, 127.0.0.1, true, false",

@@ -35,7 +35,7 @@ final class JwtPrincipals {
      */
     static Set<String> parse(String key, List<String> entries) {
         var principals = new HashSet<String>();
-        for (var entry : entries) {
+        for (var entry : entries.stream().map(String::strip).toList()) {
             if (entry.equals(USER_PREFIX) || entry.equals(GROUP_PREFIX)) {
                 throw new ConfigurationException(
                         "%s contains '%s' without a name. Write user:<subject> or group:<name>.".formatted(key, entry));

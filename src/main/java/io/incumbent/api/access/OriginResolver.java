@@ -1,5 +1,6 @@
 package io.incumbent.api.access;
 
+import io.incumbent.platform.network.ProxyHeaders;
 import io.netty.util.NetUtil;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
@@ -7,7 +8,6 @@ import io.vertx.core.net.SocketAddress;
 import jakarta.inject.Singleton;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 class OriginResolver {
-
-    /**
-     * The headers that reverse proxies, CDNs and service meshes add, such as X-Forwarded-For and X-Real-IP. The load
-     * balancer configurations in the manual add Incumbent-Request-Id.
-     */
-    private static final Pattern PROXY_HEADER =
-            Pattern.compile("(?i).*forwarded.*|.*-ip|via|cdn-loop|x-envoy-.*|l5d-.*|incumbent-request-id");
 
     private final boolean listensOnAllAddresses;
 
@@ -60,7 +53,7 @@ class OriginResolver {
 
     private static boolean isForwarded(MultiMap headers) {
         for (var header : headers) {
-            if (PROXY_HEADER.matcher(header.getKey()).matches()) {
+            if (ProxyHeaders.indicatesForwarding(header.getKey())) {
                 return true;
             }
         }

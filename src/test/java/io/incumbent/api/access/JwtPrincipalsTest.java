@@ -14,6 +14,7 @@ class JwtPrincipalsTest {
     @ParameterizedTest
     @CsvSource({
         "user:alice,                       user:alice",
+        "' group:sre',                     group:sre",
         "group:sre,                        group:sre",
         "system:serviceaccount:ops:deploy, user:system:serviceaccount:ops:deploy",
         "system:serviceaccounts,           group:system:serviceaccounts",

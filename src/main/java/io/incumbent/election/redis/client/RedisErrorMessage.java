@@ -24,8 +24,8 @@ public class RedisErrorMessage implements FailureMessage {
     static final String PASSWORD_FILE = "incumbent.redis.password-file";
 
     private static final String ANNOUNCED_ADDRESS_ADVICE = "If Sentinel or Redis Cluster announces IP addresses, make"
-            + " it announce host names (Sentinel: resolve-hostnames and announce-hostnames; cluster:"
-            + " cluster-announce-hostname and cluster-preferred-endpoint-type), or set"
+            + " it announce host names (Sentinel: resolve-hostnames, announce-hostnames, and a name in monitor;"
+            + " cluster: cluster-announce-hostname and cluster-preferred-endpoint-type), or set"
             + " incumbent.redis.verify-hostname=false.";
 
     /** The value of {@code incumbent.redis.hosts} if it is not set. */
