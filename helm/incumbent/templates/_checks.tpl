@@ -50,11 +50,20 @@
 {{- fail (printf "incumbent.%s.%s must not be set, because it would appear in the Deployment as plain text. Use a Secret, or %s for evaluation." (index $secret 0) (index $secret 1) (index $secret 2)) -}}
 {{- end -}}
 {{- end -}}
-{{- range concat (include "incumbent.keyEnv" . | fromYamlArray) (default list .Values.extraEnv) -}}
+{{- include "incumbent.checkVariables"
+    (concat (include "incumbent.keyEnv" . | fromYamlArray) (default list .Values.extraEnv)) -}}
+{{- if regexMatch `-D(incumbent|quarkus)\.\S*(password|secrets?|authorization|tokens?)=` (toString .Values.jvmOptions) -}}
+{{- fail "jvmOptions contains a secret, which would appear in the workload as plain text. Store it in a Secret, and load it with a secretKeyRef in extraEnv." -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Takes a list of environment variables that Incumbent reads. */ -}}
+{{- define "incumbent.checkVariables" -}}
+{{- range . -}}
 {{- $name := include "incumbent.variable" .name -}}
-{{- /* A reference to another variable is not a secret itself. */ -}}
 {{- $value := toString (default "" .value) -}}
-{{- $isSecret := and $value (not (regexMatch `\$\(\w+\)` $value))
+{{- /* References to other variables are not secret themselves, also in a list or after a scheme such as Bearer. */ -}}
+{{- $isSecret := and (not (regexMatch `^((\w+ )?\$\(\w+\)[, ]*)*$` $value))
     (regexMatch `^(INCUMBENT|QUARKUS)_.*(PASSWORD|SECRETS?|AUTHORIZATION|TOKENS?)(_\d+_?)?$` $name) -}}
 {{- $hasPassword := and (regexMatch `^(INCUMBENT|QUARKUS)_.*(URL|HOSTS)$` $name)
     (regexMatch `://[^/@:]*:[^/@$][^/@]*@|[?&]password=[^&$]` $value) -}}

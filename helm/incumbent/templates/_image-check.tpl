@@ -114,7 +114,13 @@ annotations:
 {{- end -}}
 {{- end -}}
 {{- range (index . 1).envFrom -}}
-{{- if $relax }}{{ $_ := set (default .configMapRef .secretRef) "optional" true }}{{ end -}}
+{{- $kind := ternary "ConfigMap" "Secret" (empty .secretRef) -}}
+{{- $source := default .configMapRef .secretRef -}}
+{{- /* The names of these variables are unknown, so the object stands in for them, as a variable that is never set. */ -}}
+{{- if and $relax (not $source.optional) (not (lookup "v1" $kind $root.Release.Namespace $source.name)) -}}
+{{- $_ := set $source "optional" true -}}
+{{- $names = append $names (printf "%s/%s" $kind $source.name) -}}
+{{- end -}}
 {{- end -}}
 {{- toJson $names -}}
 {{- end -}}
@@ -166,9 +172,8 @@ annotations:
 {{- end -}}
 {{- range (index . 1).initContainers -}}
 {{- if eq .name "incumbent-copy" }}{{ continue }}{{ end -}}
-{{- $resources := dict "requests" (dict "cpu" "10m" "memory" "64Mi") "limits" (dict "cpu" "500m" "memory" "64Mi") -}}
 {{- $_ := set $pod "containers" (append $pod.containers (merge (pick . "name" "image" "imagePullPolicy" "securityContext")
-    (dict "command" $command "resources" $resources "volumeMounts" (list $mount)))) -}}
+    (dict "command" $command "resources" $copy.resources "volumeMounts" (list $mount)))) -}}
 {{- end -}}
 {{- if or (include "incumbent.runContainer" $root) (gt (len $pod.containers) 1) -}}
 {{- $_ := merge $copy.securityContext (include "incumbent.podSecurity" $root.Values.podSecurity.runAsUser | fromYaml) -}}

@@ -129,6 +129,9 @@ resources:
 {{- fail (printf "The container '%s' has a %s hook, which Kubernetes would also run on standbys, and not when leadership changes. Remove the hook, or move its work into a script in run.command. Only a hook that sleeps can stay." $container.name $name) -}}
 {{- end -}}
 {{- end -}}
+{{- range $container.env -}}
+{{- if hasPrefix "incumbent" (lower .name) }}{{ include "incumbent.checkVariables" (list .) }}{{ end -}}
+{{- end -}}
 {{- if or $container.stdin $container.tty -}}
 {{- fail (printf "The container '%s' sets stdin or tty, but a wrapped program has no input or terminal. Remove both, and run the program in its noninteractive mode." $container.name) -}}
 {{- end -}}

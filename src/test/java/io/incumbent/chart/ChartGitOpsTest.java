@@ -62,6 +62,8 @@ class ChartGitOpsTest {
             strings = {
                 "incumbent.sources.shop.secret=hunter2",
                 "incumbent.sources.shop.secrets=hunter2",
+                "incumbent.sources.shop.secrets=$(NEW)\\,hunter2",
+                "jvmOptions=-Dincumbent.sources.shop.secret=hunter2",
                 "incumbent.sources.shop.verify-token=hunter2",
                 "incumbent.sources.shop.delivery-secrets=hunter2",
                 "incumbent.sources.shop.authorization=hunter2",

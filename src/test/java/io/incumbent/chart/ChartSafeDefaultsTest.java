@@ -101,6 +101,17 @@ class ChartSafeDefaultsTest {
                 .isZero();
     }
 
+    private void addToContainer(String field) throws Exception {
+        chart.edit(DEPLOYMENT, text -> text.replace("          ports:", "          " + field + "\n          ports:"));
+    }
+
+    @Test
+    void rejectsSourceSecretInTheWrappedContainer() throws Exception {
+        addToContainer("env: [{name: INCUMBENT_SOURCES_SHOP_SECRET, value: hunter2}]");
+
+        assertThat(chart.template().output()).contains("contains a secret").doesNotContain("hunter2");
+    }
+
     @Test
     void disruptionBudgetCanBeTurnedOff() throws Exception {
         assertThat(chart.render(LABEL_ROUTING).all("PodDisruptionBudget")).hasSize(1);
@@ -121,6 +132,7 @@ class ChartSafeDefaultsTest {
                   extraContainers:
                     - {name: proxy, image: "proxy:1", command: [serve], lifecycle: {postStart: {exec: {command: [x]}}}}
                 """);
+        addToContainer("envFrom: [{secretRef: {name: created-later}}]");
         var manifests = chart.render();
         var pod = manifests.job("image-check").at("/spec/template/spec");
 
@@ -134,7 +146,7 @@ class ChartSafeDefaultsTest {
         assertThat(pod.at("/imagePullSecrets/0/name").asText()).isEqualTo("registry");
         assertThat(Manifests.names(pod.path("volumes"))).contains("keys").doesNotContain("data", "incumbent-token");
         assertThat(environment(pod.at("/containers/0")).get("SMOKE_TEST_OPTIONAL"))
-                .contains("INCUMBENT_DATABASE_URL", "/data", "/keys");
+                .contains("INCUMBENT_DATABASE_URL", "Secret/created-later", "/data", "/keys");
         assertThat(manifests.permissions("pre-upgrade")).isEmpty();
         assertThat(manifests.podsSelectedBy(
                         manifests.named("Service", "demo-orders").path("spec")))
