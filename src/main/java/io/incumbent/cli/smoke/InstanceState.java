@@ -25,36 +25,36 @@ record InstanceState(boolean isLeader, long leaderTerm, Optional<Work> work, Ins
 
     /** @throws SmokeTestFailure if a field is missing, because any default could let a broken release pass */
     static InstanceState parse(JsonNode json) throws SmokeTestFailure {
-        var ownTerm = field(json, "/term", value -> value.isNull() || value.isIntegralNumber());
+        var ownTerm = field(json, "term", value -> value.isNull() || value.isIntegralNumber());
         long leaderTerm = ownTerm.asLong();
-        if (ownTerm.isNull() && isPresent(json, "/leader")) {
-            leaderTerm = field(json, "/leader/term", JsonNode::isIntegralNumber).asLong();
+        if (ownTerm.isNull() && isPresent(json, "leader")) {
+            leaderTerm = field(json, "leader.term", JsonNode::isIntegralNumber).asLong();
         }
         return new InstanceState(
                 !ownTerm.isNull(),
                 leaderTerm,
-                isPresent(json, "/work") ? Optional.of(parseWork(json)) : Optional.empty(),
-                Instant.parse(field(json, "/asOf", JsonNode::isTextual).asText()));
+                isPresent(json, "work") ? Optional.of(parseWork(json)) : Optional.empty(),
+                Instant.parse(field(json, "asOf", JsonNode::isTextual).asText()));
     }
 
     private static Work parseWork(JsonNode json) throws SmokeTestFailure {
         return new Work(
                 LogText.sanitizeValue(
-                        field(json, "/work/state", JsonNode::isTextual).asText()),
-                field(json, "/work/failureCount", JsonNode::isIntegralNumber).asLong(),
-                field(json, "/work/failing", JsonNode::isBoolean).asBoolean());
+                        field(json, "work.state", JsonNode::isTextual).asText()),
+                field(json, "work.failureCount", JsonNode::isIntegralNumber).asLong(),
+                field(json, "work.failing", JsonNode::isBoolean).asBoolean());
     }
 
     /** Returns false for an explicit null. */
-    private static boolean isPresent(JsonNode json, String pointer) throws SmokeTestFailure {
-        return field(json, pointer, value -> value.isNull() || value.isObject()).isObject();
+    private static boolean isPresent(JsonNode json, String name) throws SmokeTestFailure {
+        return field(json, name, value -> value.isNull() || value.isObject()).isObject();
     }
 
-    private static JsonNode field(JsonNode json, String pointer, Predicate<JsonNode> isValid) throws SmokeTestFailure {
-        var value = json.at(pointer);
+    private static JsonNode field(JsonNode json, String name, Predicate<JsonNode> isValid) throws SmokeTestFailure {
+        var value = json.at("/" + name.replace('.', '/'));
         if (!isValid.test(value)) {
             throw new SmokeTestFailure("the instance's response has no valid field "
-                    + pointer.substring(1).replace('/', '.')
+                    + name
                     + ". Use the same version of Incumbent for the chart and for the instances.");
         }
         return value;
