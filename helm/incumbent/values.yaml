@@ -467,7 +467,7 @@ nodeSelector: {}
 affinity: {}
 # Additional tolerations for all pods.
 tolerations: []
-# Additional annotations for all pods except those of the hooks and the tests.
+# Additional annotations for all pods except hook pods and test pods.
 podAnnotations: {}
 # Additional labels for all pods.
 podLabels: {}

@@ -44,7 +44,7 @@ spec:
 {{- end -}}
 {{- end -}}
 
-{{- /* The weights are below those of the migration. Takes a list: the root context, the name and the weight. */ -}}
+{{- /* These hooks run before the migration hooks. Takes a list: the root context, the name and the weight. */ -}}
 {{- define "incumbent.imageCheckMetadata" -}}
 name: {{ index . 1 }}
 labels:

@@ -63,7 +63,7 @@ incumbent.io/routing: {{ .Values.incumbent.routing }}
 {{- end -}}
 
 {{- /* Grants the instances' Role. Takes a list: the root context and the name of the pods' ServiceAccount. No subject in
-     this chart names a namespace, so that each is in that of its RoleBinding, wherever the manifest is applied. */ -}}
+     this chart names a namespace, so Kubernetes uses the RoleBinding's namespace wherever it is applied. */ -}}
 {{- define "incumbent.roleBinding" -}}
 {{- $root := index . 0 -}}
 {{- $name := printf "%s-routing" (include "incumbent.fullname" $root) -}}

@@ -39,7 +39,7 @@ final class ForwardingHeaders {
      * Returns whether a proxy has passed the request on for a client that may be remote.
      *
      * @param fromStandby whether the sender is Incumbent's proxy, which also adds {@link #FORWARDED_FOR} to a local
-     *     request, but leaves no loopback address in that of a remote one
+     *     request, but removes loopback addresses from that header if the request is remote
      */
     static boolean indicateRemoteClient(HttpHeaders headers, boolean fromStandby) {
         for (var entries = headers.iteratorCharSequence(); entries.hasNext(); ) {

@@ -19,7 +19,7 @@ final class HostAddresses implements Supplier<List<InetAddress>> {
     private List<InetAddress> addresses = List.of();
     private Deadline expiresAt = new Deadline(System.nanoTime());
 
-    /** Returns the addresses that pass {@link #isUsable}, starting with those of the oldest interface. */
+    /** Returns the addresses that pass {@link #isUsable}, ordered by interface index. */
     @Override
     public List<InetAddress> get() {
         long now = System.nanoTime();

@@ -23,7 +23,7 @@ class ProgramCredentialsTest {
     /** Applies {@code JAVA_OPTS} like the launcher script. */
     private static final String LAUNCHER = "exec \"$0\" $JAVA_OPTS \"$@\"";
 
-    /** Saves the program's environment, and then those of the supervisor and of Incumbent. */
+    /** Saves the environments of the program, the supervisor and Incumbent. */
     private static final String PROGRAM = """
             cat /proc/$$/environ >program
             incumbent=$(sed -n 's/^PPid:[^0-9]*//p' /proc/$PPID/status)

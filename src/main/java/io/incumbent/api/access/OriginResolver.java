@@ -28,7 +28,7 @@ class OriginResolver {
     }
 
     Origin resolve(HttpServerRequest request) {
-        // Unlike the request's addresses, those of the connection cannot be replaced by a header. The two client
+        // A header can override the request's addresses, but not the connection's addresses. The two client
         // addresses differ if the connection was forwarded with the PROXY protocol.
         var connection = request.connection();
         var client = connection.remoteAddress(/* real= */ true);

@@ -104,7 +104,7 @@ public record JobLifecycle(
                         ? to(waiting.afterCheck(Optional.of(new Overlap(run, skipAt)), nextCheck), goal)
                         : end(goal, new JobEnding.Skipped(reason, run));
             }
-            // The deadline starts anew, so that it limits the length of an outage and not that of the run.
+            // Reset the deadline, so that it limits how long an outage lasts, not how long the run takes.
             case RunsChecked(RunDecision.Shared(var run))
             when run.status() == RecordedRun.Status.RUNNING -> {
                 var deadline = StartDeadline.after(maxWait(), now);
