@@ -3,18 +3,14 @@ name: build
 on:
   push:
     branches: [main]
-  pull_request:
   workflow_call:
     inputs:
       slice:
-        description: The part of each seeded search to run, or "all". The default is in .ci/slice.
+        description: The part of each seeded search to run, or "all". The run then includes the nightly tests.
         type: string
-        default: ""
+        required: true
 permissions:
   contents: read
-concurrency:
-  group: build-${{ github.ref }}-${{ inputs.slice }}
-  cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
 jobs:
   test:
     runs-on: ubuntu-24.04
@@ -31,7 +27,7 @@ jobs:
           github-token: ${{ github.token }}
       - uses: ./.github/actions/toolchains
       # It uses sudo to install the packages in .ci/packages, and to run the tests that need root.
-      - run: .ci/run
+      - run: .ci/run ${{ inputs.slice && '--nightly' || '' }}
         env:
           SLICE: ${{ inputs.slice }}
       - uses: actions/upload-artifact@v6

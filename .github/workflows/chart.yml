@@ -3,7 +3,6 @@ name: chart
 on:
   push:
     branches: [main]
-  pull_request:
 permissions:
   contents: read
 jobs:
@@ -25,5 +24,5 @@ jobs:
       - uses: azure/setup-helm@v4
         with:
           version: ${{ matrix.helm }}
-      - run: make test-chart
+      - run: make test SUITE=chart
       - run: helm package helm/incumbent --destination target

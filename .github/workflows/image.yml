@@ -3,12 +3,8 @@ name: image
 on:
   push:
     branches: [main]
-  pull_request:
 permissions:
   contents: read
-concurrency:
-  group: image-${{ github.ref }}
-  cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
 jobs:
   image:
     strategy:
@@ -29,4 +25,4 @@ jobs:
       - name: Build the image
         run: make ${{ matrix.runtime == 'native' && 'image-native' || 'image' }} ENGINE=docker TAG=incumbent:test
       - name: Run the smoke test
-        run: make test-smoke ENGINE=docker ARTIFACTS=incumbent:test
+        run: make test SUITE=smoke ENGINE=docker ARTIFACTS=incumbent:test

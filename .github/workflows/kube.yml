@@ -3,7 +3,6 @@ name: kube
 on:
   push:
     branches: [main]
-  pull_request:
 permissions:
   contents: read
 jobs:
@@ -38,7 +37,7 @@ jobs:
           cluster_name: incumbent
           config: kind.yaml
       - name: Test the chart without a cluster
-        run: make test-chart
+        run: make test SUITE=chart
       - name: Build and load the images
         run: |
           make image image-native
@@ -46,4 +45,4 @@ jobs:
           src/test/application/build-images >application-images
           xargs kind load docker-image --name incumbent <application-images
       - name: Test the chart and routing on the cluster
-        run: make test-kube
+        run: make test SUITE=kube

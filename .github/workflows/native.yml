@@ -3,12 +3,8 @@ name: native
 on:
   push:
     branches: [main]
-  pull_request:
 permissions:
   contents: read
-concurrency:
-  group: native-${{ github.ref }}
-  cancel-in-progress: ${{ github.ref != 'refs/heads/main' }}
 jobs:
   binary:
     strategy:
@@ -33,7 +29,7 @@ jobs:
         env:
           QUARKUS_NATIVE_CONTAINER_BUILD: "true"
       - name: Run the process tests
-        run: make test-native BINARY="$(echo target/*-runner)"
+        run: make test SUITE=native BINARY="$(echo target/*-runner)"
       - uses: actions/upload-artifact@v6
         with:
           name: incumbent-${{ matrix.architecture }}

@@ -47,7 +47,9 @@ jobs:
           pin maven MAVEN_IMAGE Dockerfile.multistage
 
   test:
-    uses: ./.github/workflows/release-tests.yml
+    uses: ./.github/workflows/nightly.yml
+    with:
+      slice: all
 
   images:
     needs: [bases, test]
@@ -99,7 +101,8 @@ jobs:
       - name: Run the smoke test on every image, archive and binary
         run: |
           images="$IMAGE:$VERSION-jvm-$ARCHITECTURE $IMAGE:$VERSION-$ARCHITECTURE"
-          make test-smoke ARTIFACTS="$images $(echo release/*.tar.gz) release/incumbent-$VERSION-linux-$ARCHITECTURE"
+          make test SUITE=smoke \
+            ARTIFACTS="$images $(echo release/*.tar.gz) release/incumbent-$VERSION-linux-$ARCHITECTURE"
       - name: Push the images
         run: |
           echo "$TOKEN" | docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin

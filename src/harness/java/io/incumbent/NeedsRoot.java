@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * skips it, and {@code make test-root} runs it through sudo. {@code .ci/run} recognizes such a skip by its reason.
  */
 @Tag("root")
-@EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "make test-root runs it")
+@EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "the root suite runs it")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface NeedsRoot {}

@@ -1,24 +1,17 @@
 package io.incumbent;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Splits a long-running test into slices and selects the one to run. The file {@code .ci/slice} selects
- * it, so that the same tree always runs the same tests. {@code SLICE} overrides the file, and releases set it to
- * {@code all}.
+ * Splits a long-running test into slices and selects the one to run. That is the first, unless {@code SLICE} selects
+ * another. CI rotates it, and releases set it to {@code all}.
  */
 public final class Slice {
 
     private static final String ALL = "all";
 
-    private static final String SELECTED_SLICE =
-            Optional.ofNullable(System.getProperty("incumbent.slice")).orElseGet(Slice::readCommittedSlice);
+    private static final String SELECTED_SLICE = System.getProperty("incumbent.slice", "0");
 
     private Slice() {}
 
@@ -37,13 +30,5 @@ public final class Slice {
                 .filter(index -> all() || index % sliceCount == of(sliceCount))
                 .mapToObj(testCases::get)
                 .toList();
-    }
-
-    private static String readCommittedSlice() {
-        try {
-            return Files.readString(Path.of(".ci/slice")).strip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -66,6 +66,9 @@ final class DocumentCheck {
     }
 
     private boolean isTargetOrVariable(String word) {
+        if (word.matches("SUITE=[a-z-]+")) {
+            return project.hasSuite(word.substring("SUITE=".length()));
+        }
         return word.contains("=") ? project.hasVariable(word.split("=", 2)[0]) : project.hasTarget(word);
     }
 

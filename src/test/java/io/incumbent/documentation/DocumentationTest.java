@@ -75,7 +75,7 @@ class DocumentationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CONTRIBUTING.md", "ARCHITECTURE.md", "docs/concepts/testing.md"})
+    @ValueSource(strings = {"CONTRIBUTING.md", "ARCHITECTURE.md", "docs/maintaining.md"})
     void classesInContributorGuidesExist(Path guide) {
         assertThat(check.unknownClasses(Document.read(guide))).isEmpty();
     }

@@ -44,6 +44,10 @@ final class Project {
                 .anyMatch(target -> target.group(1).equals(name));
     }
 
+    boolean hasSuite(String name) {
+        return read(Path.of("scripts/test")).contains("\n    " + name + ")\n");
+    }
+
     /** Returns whether the Makefile or one of its scripts uses a variable with this name. */
     boolean hasVariable(String name) {
         return buildScripts.contains(name + "=") || buildScripts.contains("$(" + name + ")");

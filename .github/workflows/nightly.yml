@@ -1,17 +1,24 @@
-# Runs every slice of the seeded searches, and the tests with other versions of third-party software.
-name: release-tests
+# Runs the slow tests, the next slice of the seeded searches, and the tests with other versions of third-party
+# software. A release calls it with every slice.
+name: nightly
 on:
   schedule:
-    - cron: "17 3 * * 1"
+    - cron: "17 3 * * *"
   workflow_dispatch:
   workflow_call:
+    inputs:
+      slice:
+        type: string
+        required: true
 permissions:
   contents: read
+env:
+  SLICE: ${{ inputs.slice || github.run_number }}
 jobs:
-  all-slices:
+  build:
     uses: ./.github/workflows/build.yml
     with:
-      slice: all
+      slice: ${{ inputs.slice || github.run_number }}
 
   combinations:
     runs-on: ubuntu-24.04
@@ -29,7 +36,7 @@ jobs:
       - uses: ./.github/actions/toolchains
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/install-packages tests native platforms patroni
-      - run: make test-release SLICE=all
+      - run: make test SUITE=release
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
