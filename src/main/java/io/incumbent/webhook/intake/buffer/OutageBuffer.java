@@ -20,9 +20,8 @@ import java.util.function.Supplier;
  * A bounded queue of signals in order of arrival, for a single consumer. An entry stays in the queue while it is being
  * written, so a failed write does not change the order.
  *
- * <p>A sender initially waits for its entry to be written. If the sender receives an error response instead and the
- * entry stays in the queue, the entry is <em>retained</em>. Only retained entries count against the capacity, because
- * the others belong to open requests, which the intake already limits.
+ * <p>A sender initially waits for its entry to be written. If the sender receives an error response instead, the entry
+ * becomes one of the {@link RetainedEntries}, which are the only ones that count against the capacity.
  */
 final class OutageBuffer<T> {
 
@@ -51,28 +50,23 @@ final class OutageBuffer<T> {
             Supplier<Duration> age,
             T request) {}
 
-    private final long capacityBytes;
     private final Ticker ticker;
     private final Map<UUID, Entry<T>> entries = new LinkedHashMap<>();
-    /** The ID of each retained entry, by {@link #identityOf}. */
-    private final Map<String, UUID> retained = new HashMap<>();
+    private final RetainedEntries retained;
 
     /** The time of the next attempt for each source whose last write failed. */
     private final Map<String, Deadline> retryTimes = new HashMap<>();
 
-    private long retainedBytes;
     private boolean closed;
 
     OutageBuffer(long capacityBytes, Ticker ticker) {
-        this.capacityBytes = capacityBytes;
+        this.retained = new RetainedEntries(capacityBytes);
         this.ticker = ticker;
     }
 
-    /** Appends an entry. Returns false if the buffer is closed or full; it is never full with nothing retained. */
+    /** Appends an entry. Returns false if the buffer is closed or full. */
     synchronized boolean offer(Entry<T> entry) {
-        boolean full = !retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes;
-        // A copy of a retained entry needs no capacity, because it is never retained itself.
-        if (closed || (full && !retained.containsKey(identityOf(entry)))) {
+        if (closed || !retained.hasRoomFor(entry)) {
             return false;
         }
         entries.put(entry.id(), entry);
@@ -82,22 +76,19 @@ final class OutageBuffer<T> {
 
     /** Marks an entry as retained, unless it has been removed. A copy of a retained entry is removed instead. */
     synchronized void retain(Entry<T> entry) {
-        if (!contains(entry)) {
+        if (!isAwaited(entry)) {
             return;
         }
-        var retainedId = retained.putIfAbsent(identityOf(entry), entry.id());
-        if (retainedId == null) {
-            retainedBytes += entry.bytes();
-        } else if (!retainedId.equals(entry.id())) {
+        if (retained.containsCopyOf(entry)) {
             remove(entry);
+        } else {
+            retained.add(entry);
         }
     }
 
-    /** Returns a string that is equal for copies of one signal, and unique for an entry without a digest. */
-    private String identityOf(Entry<T> entry) {
-        return entry.digest()
-                .map(digest -> entry.source() + " " + digest + " " + entry.key())
-                .orElseGet(entry.id()::toString);
+    /** Returns whether an entry is in the buffer and its sender is still waiting for it to be written. */
+    private boolean isAwaited(Entry<T> entry) {
+        return contains(entry) && !retained.contains(entry);
     }
 
     synchronized boolean contains(Entry<T> entry) {
@@ -106,9 +97,7 @@ final class OutageBuffer<T> {
 
     /** Removes an entry, and returns false if it has already been removed. */
     synchronized boolean remove(Entry<T> entry) {
-        if (retained.remove(identityOf(entry), entry.id())) {
-            retainedBytes -= entry.bytes();
-        }
+        retained.remove(entry);
         notifyAll();
         return entries.remove(entry.id()) != null;
     }
@@ -176,7 +165,7 @@ final class OutageBuffer<T> {
     synchronized List<Entry<T>> recordFailure(String source) {
         retryTimes.put(source, Deadline.after(RETRY_INTERVAL, ticker.nanos()));
         return entries.values().stream()
-                .filter(entry -> entry.source().equals(source) && !entry.id().equals(retained.get(identityOf(entry))))
+                .filter(entry -> entry.source().equals(source) && isAwaited(entry))
                 .toList();
     }
 
@@ -200,10 +189,10 @@ final class OutageBuffer<T> {
     }
 
     synchronized int retainedCount() {
-        return retained.size();
+        return retained.count();
     }
 
     synchronized long retainedBytes() {
-        return retainedBytes;
+        return retained.bytes();
     }
 }
