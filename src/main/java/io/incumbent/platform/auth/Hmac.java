@@ -8,38 +8,26 @@ import javax.crypto.spec.SecretKeySpec;
 /** Computes HMACs with one key. This class is thread-safe. */
 public final class Hmac {
 
-    /** Each use clones this MAC, which is ten times faster than creating a new one. */
-    private final Mac prototype;
+    private final SecretKeySpec key;
 
-    private Hmac(Mac prototype) {
-        this.prototype = prototype;
+    private Hmac(SecretKeySpec key) {
+        this.key = key;
     }
 
     /** @param hash the name of the hash function, such as {@code SHA256} */
     public static Hmac of(String hash, byte[] key) {
-        try {
-            var mac = Mac.getInstance("Hmac" + hash);
-            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
-            return new Hmac(copy(mac));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime does not support Hmac" + hash, e);
-        }
+        return new Hmac(new SecretKeySpec(key, "Hmac" + hash));
     }
 
     /** Returns the HMAC of the concatenated parts. */
     public byte[] compute(List<byte[]> parts) {
-        var mac = copy(prototype);
-        for (var part : parts) {
-            mac.update(part);
-        }
-        return mac.doFinal();
-    }
-
-    private static Mac copy(Mac mac) {
         try {
-            return (Mac) mac.clone();
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the HMAC implementation of this Java runtime cannot be cloned", e);
+            var mac = Mac.getInstance(key.getAlgorithm());
+            mac.init(key);
+            parts.forEach(mac::update);
+            return mac.doFinal();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java runtime does not support " + key.getAlgorithm(), e);
         }
     }
 }
