@@ -1,10 +1,10 @@
 package io.incumbent.api.access;
 
 import io.incumbent.api.http.EarlyRejection;
-import io.incumbent.api.http.HttpDate;
 import io.incumbent.api.http.Problem;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.LogText;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.quarkus.runtime.LaunchMode;
 import io.quarkus.vertx.http.ManagementInterface;
@@ -18,6 +18,8 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
+import java.time.Instant;
+import java.util.Date;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -67,7 +69,7 @@ class EndpointCheck {
     private void match(RoutingContext context, Endpoints endpoints) {
         // Responses must not be cached, because leadership can change at any moment.
         context.response()
-                .putHeader(HttpHeaders.DATE, HttpDate.now())
+                .putHeader(HttpHeaders.DATE, DateFormatter.format(Date.from(Instant.now())))
                 .putHeader(HttpHeaders.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
         if (hasAmbiguousFraming(context.request())) {
             rejectAndDisconnect(context.request());

@@ -3,13 +3,15 @@ package io.incumbent.api.connection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.incumbent.api.http.HttpDate;
 import io.incumbent.api.http.Problem;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.DateFormatter;
+import java.time.Instant;
+import java.util.Date;
 import java.util.regex.Pattern;
 
 /**
@@ -57,7 +59,7 @@ final class ProblemBodyHandler extends ChannelOutboundHandlerAdapter {
         var response = keptHeaders
                 + "\r\ncontent-type: " + Problem.MEDIA_TYPE
                 + "\r\ncache-control: no-store"
-                + "\r\ndate: " + HttpDate.now()
+                + "\r\ndate: " + DateFormatter.format(Date.from(Instant.now()))
                 + "\r\ncontent-length: " + json.getBytes(UTF_8).length
                 + END_OF_HEADERS + json;
         return Unpooled.copiedBuffer(response, UTF_8);
