@@ -3,7 +3,6 @@ package io.incumbent.api.body;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.api.http.EarlyRejection;
-import io.incumbent.api.http.JsonBinder;
 import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.ProblemException;
 import io.vertx.core.Vertx;
@@ -11,7 +10,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.impl.HttpServerRequestInternal;
 import jakarta.inject.Singleton;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Lock;
@@ -46,24 +44,13 @@ public class RequestBodies {
         this.reader = new BodyReader(vertx, MAX_BYTES, timeout, budget, Problem.overloaded());
     }
 
-    /** Reads a required body. */
-    public <T extends Record> T read(HttpServerRequest request, Class<T> type) throws InterruptedException {
-        return read(request, type, Map.of());
-    }
-
-    /** Reads a required body into a record that also takes path parameters. */
-    public <T extends Record> T read(HttpServerRequest request, Class<T> type, Map<String, Object> pathParams)
-            throws InterruptedException {
-        return readAndParse(request, body -> JsonBinder.bind(body, type, pathParams));
-    }
-
     /** Reads an optional body. An empty body is treated as an empty JSON object. */
-    public <T extends Record> T readOptional(HttpServerRequest request, Class<T> type) throws InterruptedException {
-        return readAndParse(
-                request, body -> JsonBinder.bind(body.length == 0 ? "{}".getBytes(UTF_8) : body, type, Map.of()));
+    public <T> T readOptional(HttpServerRequest request, Function<byte[], T> parser) throws InterruptedException {
+        return read(request, body -> parser.apply(body.length == 0 ? "{}".getBytes(UTF_8) : body));
     }
 
-    private <T> T readAndParse(HttpServerRequest request, Function<byte[], T> parser) throws InterruptedException {
+    /** Reads a required body. */
+    public <T> T read(HttpServerRequest request, Function<byte[], T> parser) throws InterruptedException {
         var result = new CompletableFuture<T>();
         var eventLoop = ((HttpServerRequestInternal) request).context();
         Consumer<Problem> reject = problem -> {

@@ -10,8 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * A field of a JSON request body, before validation. {@link JsonBinder} passes these to the creator of a request
- * record.
+ * A field of a {@link JsonBody}, before validation.
  *
  * <p>Each {@code as} method returns an empty result if the field is missing or null, and throws a
  * {@link ProblemException} that names the field if its type or value is wrong.

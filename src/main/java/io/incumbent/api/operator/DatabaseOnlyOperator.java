@@ -2,7 +2,6 @@ package io.incumbent.api.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.incumbent.api.http.JsonBinder;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.operator.OperatorRequests.CommandRequest;
 import io.incumbent.api.operator.OperatorRequests.StepDownRequest;
@@ -18,7 +17,6 @@ import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -51,7 +49,7 @@ public final class DatabaseOnlyOperator {
      */
     public Result execute(OperatorAction action, Optional<String> instance, String body)
             throws SQLException, InterruptedException {
-        return switch (dispatch(action, instance, body)) {
+        return switch (dispatch(action, instance, body.getBytes(UTF_8))) {
             case Outcome.Done(var leader, var slowStop, var notice) ->
                 new Result(OperatorResource.toJson(leader, slowStop, notice), false);
             case Outcome.InProgress(var leader, var slowStop) ->
@@ -61,26 +59,26 @@ public final class DatabaseOnlyOperator {
         };
     }
 
-    private Outcome dispatch(OperatorAction action, Optional<String> instance, String body)
+    private Outcome dispatch(OperatorAction action, Optional<String> instance, byte[] body)
             throws SQLException, InterruptedException {
         var caller = describeCaller();
         return switch (action) {
             case STEP_DOWN -> {
-                var request = parse(body, StepDownRequest.class);
+                var request = StepDownRequest.parse(body);
                 var command = new Command(action, Optional.empty(), request.reason(), caller);
                 yield service.handOver(command, request.term(), request.cooldown(), request.forced());
             }
             case TRANSFER -> {
-                var request = parse(body, TransferRequest.class);
+                var request = TransferRequest.parse(body);
                 var command = new Command(action, Optional.of(request.successor()), request.reason(), caller);
                 yield service.handOver(command, request.term(), Duration.ZERO, request.forced());
             }
             case PAUSE, RESUME -> {
-                var request = parse(body, CommandRequest.class);
+                var request = CommandRequest.parse(body);
                 yield service.pauseOrResume(new Command(action, Optional.empty(), request.reason(), caller));
             }
             case CORDON, UNCORDON -> {
-                var request = parse(body, CommandRequest.class);
+                var request = CommandRequest.parse(body);
                 yield service.cordonOrUncordon(new Command(action, instance, request.reason(), caller));
             }
         };
@@ -90,9 +88,5 @@ public final class DatabaseOnlyOperator {
         var role = connections.withConnection(
                 connection -> SELECT_ROLE.queryOne(connection, row -> row.getString("role")));
         return LogText.oneLine(identity.hostname() + " databaseRole=" + role);
-    }
-
-    private static <T extends Record> T parse(String body, Class<T> type) {
-        return JsonBinder.bind(body.getBytes(UTF_8), type, Map.of());
     }
 }

@@ -1,10 +1,7 @@
 package io.incumbent.api.operator;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import io.incumbent.api.http.JsonField;
+import io.incumbent.api.http.JsonBody;
 import io.incumbent.election.Term;
-import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,20 +20,15 @@ final class OperatorRequests {
      * @param term the term to end, or empty for the current term
      * @param cooldown how long the former leader remains ineligible for election
      */
-    @RegisterForReflection
     record StepDownRequest(Optional<String> reason, Optional<Long> term, Duration cooldown, boolean forced) {
 
-        @JsonCreator
-        static StepDownRequest of(
-                @JsonProperty("reason") JsonField reason,
-                @JsonProperty("term") JsonField term,
-                @JsonProperty("forSeconds") JsonField forSeconds,
-                @JsonProperty("force") JsonField force) {
+        static StepDownRequest parse(byte[] json) {
+            var body = JsonBody.parse(json, "reason", "term", "forSeconds", "force");
             return new StepDownRequest(
-                    reason.asSingleLine(MAX_REASON_LENGTH),
-                    term.asLong(1, Term.MAX_NUMBER),
-                    forSeconds.asSeconds(0, MAX_COOLDOWN_SECONDS).orElse(Duration.ZERO),
-                    force.asBoolean().orElse(false));
+                    body.field("reason").asSingleLine(MAX_REASON_LENGTH),
+                    body.field("term").asLong(1, Term.MAX_NUMBER),
+                    body.field("forSeconds").asSeconds(0, MAX_COOLDOWN_SECONDS).orElse(Duration.ZERO),
+                    body.field("force").asBoolean().orElse(false));
         }
     }
 
@@ -45,30 +37,25 @@ final class OperatorRequests {
      *
      * @param term the term to end, or empty for the current term
      */
-    @RegisterForReflection
     record TransferRequest(String successor, Optional<String> reason, Optional<Long> term, boolean forced) {
 
-        @JsonCreator
-        static TransferRequest of(
-                @JsonProperty("reason") JsonField reason,
-                @JsonProperty("term") JsonField term,
-                @JsonProperty("to") JsonField to,
-                @JsonProperty("force") JsonField force) {
+        static TransferRequest parse(byte[] json) {
+            var body = JsonBody.parse(json, "reason", "term", "to", "force");
+            var to = body.field("to");
             return new TransferRequest(
                     to.asSingleLine(MAX_INSTANCE_ID_LENGTH).orElseThrow(() -> to.invalid("an instance ID")),
-                    reason.asSingleLine(MAX_REASON_LENGTH),
-                    term.asLong(1, Term.MAX_NUMBER),
-                    force.asBoolean().orElse(false));
+                    body.field("reason").asSingleLine(MAX_REASON_LENGTH),
+                    body.field("term").asLong(1, Term.MAX_NUMBER),
+                    body.field("force").asBoolean().orElse(false));
         }
     }
 
     /** The request of a command whose only field is the reason: pause, resume, cordon, or uncordon. */
-    @RegisterForReflection
     record CommandRequest(Optional<String> reason) {
 
-        @JsonCreator
-        static CommandRequest of(@JsonProperty("reason") JsonField reason) {
-            return new CommandRequest(reason.asSingleLine(MAX_REASON_LENGTH));
+        static CommandRequest parse(byte[] json) {
+            var body = JsonBody.parse(json, "reason");
+            return new CommandRequest(body.field("reason").asSingleLine(MAX_REASON_LENGTH));
         }
     }
 }

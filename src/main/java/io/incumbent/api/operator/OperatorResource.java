@@ -43,7 +43,7 @@ class OperatorResource {
     @POST
     @Path("leadership/step-down")
     public Response stepDown(@Context HttpServerRequest request) throws SQLException, InterruptedException {
-        var body = bodies.readOptional(request, StepDownRequest.class);
+        var body = bodies.readOptional(request, StepDownRequest::parse);
         var command = new Command(
                 OperatorAction.STEP_DOWN, Optional.empty(), body.reason(), callerDescriber.describe(request));
         return toResponse(operatorService.handOver(command, body.term(), body.cooldown(), body.forced()));
@@ -52,7 +52,7 @@ class OperatorResource {
     @POST
     @Path("leadership/transfer")
     public Response transfer(@Context HttpServerRequest request) throws SQLException, InterruptedException {
-        var body = bodies.readOptional(request, TransferRequest.class);
+        var body = bodies.readOptional(request, TransferRequest::parse);
         var command = new Command(
                 OperatorAction.TRANSFER,
                 Optional.of(body.successor()),
@@ -91,7 +91,7 @@ class OperatorResource {
 
     private Command readCommand(OperatorAction action, Optional<String> instance, HttpServerRequest request)
             throws InterruptedException {
-        var body = bodies.readOptional(request, CommandRequest.class);
+        var body = bodies.readOptional(request, CommandRequest::parse);
         return new Command(action, instance, body.reason(), callerDescriber.describe(request));
     }
 

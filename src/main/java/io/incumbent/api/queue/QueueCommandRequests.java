@@ -1,7 +1,6 @@
 package io.incumbent.api.queue;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonProperty;
+import io.incumbent.api.http.JsonBody;
 import io.incumbent.api.http.JsonField;
 import io.incumbent.api.http.QueryParams;
 import io.incumbent.platform.logging.LogText;
@@ -11,7 +10,6 @@ import io.incumbent.webhook.operations.BatchCursor;
 import io.incumbent.webhook.operations.SignalFilter;
 import io.incumbent.webhook.operations.TimeRange;
 import io.incumbent.webhook.signal.DeliveryStatus;
-import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,35 +22,37 @@ final class QueueCommandRequests {
     private QueueCommandRequests() {}
 
     /** A request to pause or resume one source, or all of them. */
-    @RegisterForReflection
     record PauseRequest(Optional<String> source, Optional<String> reason) {
 
-        @JsonCreator
-        static PauseRequest of(@JsonProperty("source") JsonField source, @JsonProperty("reason") JsonField reason) {
+        static PauseRequest parse(byte[] json) {
+            var body = JsonBody.parse(json, "source", "reason");
             return new PauseRequest(
-                    source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH), reason.asSingleLine(MAX_REASON_LENGTH));
+                    body.field("source").asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
+                    body.field("reason").asSingleLine(MAX_REASON_LENGTH));
         }
     }
 
     /** A request to replay one batch of the completed signals in a time range. */
-    @RegisterForReflection
     record ReplayRequest(
             SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, Optional<String> reason) {
 
-        @JsonCreator
-        static ReplayRequest of(
-                @JsonProperty("source") JsonField source,
-                @JsonProperty("error") JsonField error,
-                @JsonProperty("exactError") JsonField exactError,
-                @JsonProperty("receivedAfter") JsonField receivedAfter,
-                @JsonProperty("receivedBefore") JsonField receivedBefore,
-                @JsonProperty("completedAfter") JsonField completedAfter,
-                @JsonProperty("completedBefore") JsonField completedBefore,
-                @JsonProperty("name") JsonField name,
-                @JsonProperty("cursor") JsonField cursor,
-                @JsonProperty("reason") JsonField reason) {
+        static ReplayRequest parse(byte[] json) {
+            var body = JsonBody.parse(
+                    json,
+                    "source",
+                    "error",
+                    "exactError",
+                    "receivedAfter",
+                    "receivedBefore",
+                    "completedAfter",
+                    "completedBefore",
+                    "name",
+                    "cursor",
+                    "reason");
+            var receivedAfter = body.field("receivedAfter");
+            var receivedBefore = body.field("receivedBefore");
             var received = parseRange(receivedAfter, receivedBefore);
-            var completed = parseRange(completedAfter, completedBefore);
+            var completed = parseRange(body.field("completedAfter"), body.field("completedBefore"));
             // A replay needs either 'completedAfter', or both 'receivedAfter' and 'receivedBefore'.
             if (completed.after().isEmpty() && received.after().isEmpty()) {
                 throw receivedAfter.invalid("the start of the time range to replay, unless 'completedAfter' is set");
@@ -61,79 +61,81 @@ final class QueueCommandRequests {
                 throw receivedBefore.invalid("the end of the time range to replay");
             }
             return new ReplayRequest(
-                    parseFilter(DeliveryStatus.COMPLETED, source, error, exactError, received, completed),
-                    name.asSingleLine(MAX_NAME_LENGTH),
-                    parseCursor(cursor),
-                    reason.asSingleLine(MAX_REASON_LENGTH));
+                    parseFilter(DeliveryStatus.COMPLETED, body, received, completed),
+                    body.field("name").asSingleLine(MAX_NAME_LENGTH),
+                    parseCursor(body.field("cursor")),
+                    body.field("reason").asSingleLine(MAX_REASON_LENGTH));
         }
     }
 
     /** A request to delete one batch of signals, or only to count it. */
-    @RegisterForReflection
     record BulkDeleteRequest(
             SignalFilter filter, long maxCount, boolean dryRun, Optional<BatchCursor> cursor, Optional<String> reason) {
 
-        @JsonCreator
-        static BulkDeleteRequest of(
-                @JsonProperty("status") JsonField status,
-                @JsonProperty("source") JsonField source,
-                @JsonProperty("error") JsonField error,
-                @JsonProperty("exactError") JsonField exactError,
-                @JsonProperty("receivedAfter") JsonField receivedAfter,
-                @JsonProperty("receivedBefore") JsonField receivedBefore,
-                @JsonProperty("changedBefore") JsonField changedBefore,
-                @JsonProperty("maxCount") JsonField maxCount,
-                @JsonProperty("dryRun") JsonField dryRun,
-                @JsonProperty("cursor") JsonField cursor,
-                @JsonProperty("reason") JsonField reason) {
+        static BulkDeleteRequest parse(byte[] json) {
+            var body = JsonBody.parse(
+                    json,
+                    "status",
+                    "source",
+                    "error",
+                    "exactError",
+                    "receivedAfter",
+                    "receivedBefore",
+                    "changedBefore",
+                    "maxCount",
+                    "dryRun",
+                    "cursor",
+                    "reason");
+            var status = body.field("status");
             var selected = status.asString()
                     .flatMap(DeliveryStatus::of)
                     .filter(value -> value != DeliveryStatus.PROCESSING && value != DeliveryStatus.DELETED)
                     .orElseThrow(() -> status.invalid("QUEUED, FAILED, DEAD or COMPLETED"));
-            var received = parseRange(receivedAfter, receivedBefore);
-            var changed = new TimeRange(Optional.empty(), changedBefore.asTimestamp());
+            var received = parseRange(body.field("receivedAfter"), body.field("receivedBefore"));
+            var changed =
+                    new TimeRange(Optional.empty(), body.field("changedBefore").asTimestamp());
             return new BulkDeleteRequest(
-                    parseFilter(selected, source, error, exactError, received, changed),
-                    maxCount.asLong(0, Integer.MAX_VALUE).orElse(Long.MAX_VALUE),
-                    dryRun.asBoolean().orElse(false),
-                    parseCursor(cursor),
-                    reason.asSingleLine(MAX_REASON_LENGTH));
+                    parseFilter(selected, body, received, changed),
+                    body.field("maxCount").asLong(0, Integer.MAX_VALUE).orElse(Long.MAX_VALUE),
+                    body.field("dryRun").asBoolean().orElse(false),
+                    parseCursor(body.field("cursor")),
+                    body.field("reason").asSingleLine(MAX_REASON_LENGTH));
         }
     }
 
     /** A request to delete the signal in the path. */
-    @RegisterForReflection
     record DeleteRequest(Optional<String> reason) {
 
-        @JsonCreator
-        static DeleteRequest of(@JsonProperty("reason") JsonField reason) {
-            return new DeleteRequest(reason.asSingleLine(MAX_REASON_LENGTH));
+        static DeleteRequest parse(byte[] json) {
+            var body = JsonBody.parse(json, "reason");
+            return new DeleteRequest(body.field("reason").asSingleLine(MAX_REASON_LENGTH));
         }
     }
 
     /** A request to retry all signals that match a filter. */
-    @RegisterForReflection
     record BulkRetryRequest(Selection selection) {
 
-        @JsonCreator
-        static BulkRetryRequest of(
-                @JsonProperty("status") JsonField status,
-                @JsonProperty("source") JsonField source,
-                @JsonProperty("error") JsonField error,
-                @JsonProperty("exactError") JsonField exactError,
-                @JsonProperty("receivedAfter") JsonField receivedAfter,
-                @JsonProperty("receivedBefore") JsonField receivedBefore,
-                @JsonProperty("attemptedBefore") JsonField attemptedBefore) {
+        static BulkRetryRequest parse(byte[] json) {
+            var body = JsonBody.parse(
+                    json,
+                    "status",
+                    "source",
+                    "error",
+                    "exactError",
+                    "receivedAfter",
+                    "receivedBefore",
+                    "attemptedBefore");
+            var status = body.field("status");
             return new BulkRetryRequest(new Selection(
                     status.asString()
                             .flatMap(BulkRetryRequest::parseStatus)
                             .orElseThrow(() -> status.invalid("DEAD or FAILED")),
-                    source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
-                    error.asSingleLine(LogText.MAX_DETAIL_LENGTH),
-                    exactError.asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
-                    receivedAfter.asTimestamp(),
-                    receivedBefore.asTimestamp(),
-                    attemptedBefore.asTimestamp()));
+                    body.field("source").asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
+                    body.field("error").asSingleLine(LogText.MAX_DETAIL_LENGTH),
+                    body.field("exactError").asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
+                    body.field("receivedAfter").asTimestamp(),
+                    body.field("receivedBefore").asTimestamp(),
+                    body.field("attemptedBefore").asTimestamp()));
         }
 
         private static Optional<Retryable> parseStatus(String name) {
@@ -144,17 +146,12 @@ final class QueueCommandRequests {
     }
 
     private static SignalFilter parseFilter(
-            DeliveryStatus status,
-            JsonField source,
-            JsonField error,
-            JsonField exactError,
-            TimeRange received,
-            TimeRange changed) {
+            DeliveryStatus status, JsonBody body, TimeRange received, TimeRange changed) {
         return new SignalFilter(
                 status,
-                source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
-                error.asSingleLine(LogText.MAX_DETAIL_LENGTH),
-                exactError.asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
+                body.field("source").asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
+                body.field("error").asSingleLine(LogText.MAX_DETAIL_LENGTH),
+                body.field("exactError").asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
                 received,
                 changed);
     }

@@ -78,7 +78,7 @@ class QueueResource {
     @Path("queue/pause")
     public QueueOperations.PauseState pause(@Context HttpServerRequest request)
             throws SQLException, InterruptedException {
-        var body = bodies.readOptional(request, PauseRequest.class);
+        var body = bodies.readOptional(request, PauseRequest::parse);
         return operations.pause(body.source(), command(request, body.reason()));
     }
 
@@ -86,7 +86,7 @@ class QueueResource {
     @Path("queue/resume")
     public QueueOperations.PauseState resume(@Context HttpServerRequest request)
             throws SQLException, InterruptedException {
-        var body = bodies.readOptional(request, PauseRequest.class);
+        var body = bodies.readOptional(request, PauseRequest::parse);
         return operations
                 .resume(body.source(), command(request, body.reason()))
                 .orElseThrow(() -> new ProblemException(Problem.of(
@@ -98,7 +98,7 @@ class QueueResource {
     @POST
     @Path("queue/replay")
     public String replay(@Context HttpServerRequest request) throws SQLException, InterruptedException {
-        var body = bodies.read(request, ReplayRequest.class);
+        var body = bodies.read(request, ReplayRequest::parse);
         return encodeBatch(
                 operations.replay(body.filter(), body.name(), body.cursor(), bulkCommand(request, body.reason())));
     }
@@ -106,7 +106,7 @@ class QueueResource {
     @POST
     @Path("queue/delete")
     public String delete(@Context HttpServerRequest request) throws SQLException, InterruptedException {
-        var body = bodies.read(request, BulkDeleteRequest.class);
+        var body = bodies.read(request, BulkDeleteRequest::parse);
         if (body.dryRun()) {
             var matches = operations.count(body.filter(), body.cursor());
             return toJson(matches.count(), matches.next(), Optional.empty())

@@ -117,7 +117,7 @@ class SignalResource {
     @Path("{id}/delete")
     public Response delete(@PathParam("id") String id, @Context HttpServerRequest request)
             throws SQLException, InterruptedException {
-        var body = bodies.readOptional(request, DeleteRequest.class);
+        var body = bodies.readOptional(request, DeleteRequest::parse);
         var signal = parseId(id);
         return switch (operations.delete(signal, new QueueCommand(callerDescriber.describe(request), body.reason()))) {
             case DELETED -> statusResponse(signal, DeliveryStatus.DELETED);
@@ -135,7 +135,7 @@ class SignalResource {
     @Path("retry")
     @Consumes(MediaType.APPLICATION_JSON)
     public Response retrySelected(@Context HttpServerRequest request) throws SQLException, InterruptedException {
-        var body = bodies.read(request, BulkRetryRequest.class);
+        var body = bodies.read(request, BulkRetryRequest::parse);
         var result = manualRetry.retry(body.selection(), MAX_RETRY_BATCH_SIZE, callerDescriber.describe(request));
         return Response.ok(Map.of("retried", result.retried(), "more", result.more()))
                 .build();

@@ -1,13 +1,10 @@
 package io.incumbent.api.queue;
 
-import com.fasterxml.jackson.annotation.JacksonInject;
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonProperty;
+import io.incumbent.api.http.JsonBody;
 import io.incumbent.api.http.JsonField;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
 import io.incumbent.webhook.intake.source.Source;
-import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,9 +12,6 @@ import java.util.function.Predicate;
 
 /** The request records of {@link WorkerResource}. */
 final class WorkerRequests {
-
-    /** The name of the path parameter that holds the signal ID. */
-    static final String SIGNAL_ID = "id";
 
     private static final int MAX_SIGNALS_PER_CLAIM = 100;
 
@@ -36,17 +30,14 @@ final class WorkerRequests {
      * @param sources the sources to claim from, or empty for all sources
      * @param sourcesField the sources as they were sent, for the error response of {@link #requireKnownSources}
      */
-    @RegisterForReflection
     record ClaimRequest(int max, Duration lease, Optional<List<String>> sources, JsonField sourcesField) {
 
-        @JsonCreator
-        static ClaimRequest of(
-                @JsonProperty("max") JsonField max,
-                @JsonProperty("leaseSeconds") JsonField leaseSeconds,
-                @JsonProperty("sources") JsonField sources) {
+        static ClaimRequest parse(byte[] json) {
+            var body = JsonBody.parse(json, "max", "leaseSeconds", "sources");
+            var sources = body.field("sources");
             return new ClaimRequest(
-                    max.asInteger(1, MAX_SIGNALS_PER_CLAIM).orElse(1),
-                    leaseSeconds.asSeconds(1, MAX_LEASE_SECONDS).orElse(DEFAULT_LEASE),
+                    body.field("max").asInteger(1, MAX_SIGNALS_PER_CLAIM).orElse(1),
+                    body.field("leaseSeconds").asSeconds(1, MAX_LEASE_SECONDS).orElse(DEFAULT_LEASE),
                     sources.asNames(Source.VALID_NAME),
                     sources);
         }
@@ -67,15 +58,12 @@ final class WorkerRequests {
     }
 
     /** A report that a signal was processed successfully. */
-    @RegisterForReflection
     record CompleteRequest(ClaimHandle claim, String detail) {
 
-        @JsonCreator
-        static CompleteRequest of(
-                @JacksonInject(SIGNAL_ID) String id,
-                @JsonProperty("token") JsonField token,
-                @JsonProperty("detail") JsonField detail) {
-            return new CompleteRequest(parseClaim(id, token), parseDetail(detail, "completed"));
+        static CompleteRequest parse(String id, byte[] json) {
+            var body = JsonBody.parse(json, "token", "detail");
+            return new CompleteRequest(
+                    parseClaim(id, body.field("token")), parseDetail(body.field("detail"), "completed"));
         }
     }
 
@@ -85,37 +73,29 @@ final class WorkerRequests {
      * @param retryAfter the delay before the next attempt, or empty to use the configured backoff
      * @param dead whether to dead-letter the signal instead of retrying it
      */
-    @RegisterForReflection
     record FailRequest(ClaimHandle claim, Optional<Duration> retryAfter, boolean dead, String detail) {
 
-        @JsonCreator
-        static FailRequest of(
-                @JacksonInject(SIGNAL_ID) String id,
-                @JsonProperty("token") JsonField token,
-                @JsonProperty("retryAfterSeconds") JsonField retryAfterSeconds,
-                @JsonProperty("dead") JsonField dead,
-                @JsonProperty("detail") JsonField detail) {
-            var claim = parseClaim(id, token);
+        static FailRequest parse(String id, byte[] json) {
+            var body = JsonBody.parse(json, "token", "retryAfterSeconds", "dead", "detail");
+            var retryAfterSeconds = body.field("retryAfterSeconds");
+            var claim = parseClaim(id, body.field("token"));
             var retryAfter = retryAfterSeconds.asSeconds(0, MAX_RETRY_DELAY_SECONDS);
-            boolean isDead = dead.asBoolean().orElse(false);
+            boolean isDead = body.field("dead").asBoolean().orElse(false);
             if (isDead && retryAfter.isPresent()) {
                 throw retryAfterSeconds.invalid("omitted when 'dead' is true");
             }
             var defaultDetail = isDead ? "dead-lettered by the worker" : "failed";
-            return new FailRequest(claim, retryAfter, isDead, parseDetail(detail, defaultDetail));
+            return new FailRequest(claim, retryAfter, isDead, parseDetail(body.field("detail"), defaultDetail));
         }
     }
 
     /** A request to extend a claim. */
-    @RegisterForReflection
     record ExtendRequest(ClaimHandle claim, Duration lease) {
 
-        @JsonCreator
-        static ExtendRequest of(
-                @JacksonInject(SIGNAL_ID) String id,
-                @JsonProperty("token") JsonField token,
-                @JsonProperty("leaseSeconds") JsonField leaseSeconds) {
-            var claim = parseClaim(id, token);
+        static ExtendRequest parse(String id, byte[] json) {
+            var body = JsonBody.parse(json, "token", "leaseSeconds");
+            var leaseSeconds = body.field("leaseSeconds");
+            var claim = parseClaim(id, body.field("token"));
             var lease = leaseSeconds
                     .asSeconds(1, MAX_LEASE_SECONDS)
                     .orElseThrow(() -> leaseSeconds.invalid("an integer from 1 to " + MAX_LEASE_SECONDS));

@@ -80,7 +80,7 @@ class WorkerResource {
     @Path("claims")
     public Response claim(@Context RoutingContext context) throws SQLException, InterruptedException {
         var responseEnded = RequestQuota.whenResponseEnds(context);
-        var body = bodies.read(context.request(), ClaimRequest.class);
+        var body = bodies.read(context.request(), ClaimRequest::parse);
         body.requireKnownSources(knownSources::canReceiveSignals);
         sourceNameQuota.take(body.sources().map(List::size).orElse(0), responseEnded);
         if (isDeliveredByPush(body.sources())) {
@@ -113,7 +113,7 @@ class WorkerResource {
     @Path("{id}/complete")
     public Response complete(@PathParam("id") String id, @Context HttpServerRequest request)
             throws SQLException, InterruptedException {
-        var body = bodies.read(request, CompleteRequest.class, Map.of(WorkerRequests.SIGNAL_ID, id));
+        var body = bodies.read(request, json -> CompleteRequest.parse(id, json));
         return settle(body.claim(), new Outcome.Completed(body.detail()), DeliveryStatus.COMPLETED);
     }
 
@@ -121,7 +121,7 @@ class WorkerResource {
     @Path("{id}/fail")
     public Response fail(@PathParam("id") String id, @Context HttpServerRequest request)
             throws SQLException, InterruptedException {
-        var body = bodies.read(request, FailRequest.class, Map.of(WorkerRequests.SIGNAL_ID, id));
+        var body = bodies.read(request, json -> FailRequest.parse(id, json));
         var outcome = toOutcome(body);
         return settle(
                 body.claim(), outcome, outcome instanceof Outcome.Dead ? DeliveryStatus.DEAD : DeliveryStatus.FAILED);
@@ -148,7 +148,7 @@ class WorkerResource {
     @Path("{id}/extend")
     public Response extend(@PathParam("id") String id, @Context HttpServerRequest request)
             throws SQLException, InterruptedException {
-        var body = bodies.read(request, ExtendRequest.class, Map.of(WorkerRequests.SIGNAL_ID, id));
+        var body = bodies.read(request, json -> ExtendRequest.parse(id, json));
         return toResponse(body.claim(), claims.extend(body.claim(), body.lease()), DeliveryStatus.PROCESSING);
     }
 

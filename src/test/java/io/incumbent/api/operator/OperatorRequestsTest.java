@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.api.http.JsonBinder;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.operator.OperatorRequests.StepDownRequest;
 import io.incumbent.api.operator.OperatorRequests.TransferRequest;
-import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,9 +15,9 @@ class OperatorRequestsTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 1_000_000_000_005L, 999_999_999_999_999_999L})
     void acceptsEveryTermThatCanBeIssued(long term) {
-        assertThat(bind("{\"term\":" + term + "}", StepDownRequest.class).term())
+        assertThat(StepDownRequest.parse(bytes("{\"term\":" + term + "}")).term())
                 .contains(term);
-        assertThat(bind("{\"to\":\"a\",\"term\":" + term + "}", TransferRequest.class)
+        assertThat(TransferRequest.parse(bytes("{\"to\":\"a\",\"term\":" + term + "}"))
                         .term())
                 .contains(term);
     }
@@ -27,11 +25,11 @@ class OperatorRequestsTest {
     @ParameterizedTest
     @ValueSource(strings = {"0", "1.5", "1000000000000000000", "18446744073709551623", "1e400", "\"7\""})
     void rejectsInvalidTerm(String term) {
-        assertThatThrownBy(() -> bind("{\"term\":" + term + "}", StepDownRequest.class))
+        assertThatThrownBy(() -> StepDownRequest.parse(bytes("{\"term\":" + term + "}")))
                 .isInstanceOf(ProblemException.class);
     }
 
-    private static <T extends Record> T bind(String body, Class<T> type) {
-        return JsonBinder.bind(body.getBytes(UTF_8), type, Map.of());
+    private static byte[] bytes(String body) {
+        return body.getBytes(UTF_8);
     }
 }

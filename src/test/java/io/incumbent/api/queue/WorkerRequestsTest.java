@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.api.http.JsonBinder;
 import io.incumbent.api.queue.WorkerRequests.ClaimRequest;
 import io.incumbent.api.queue.WorkerRequests.FailRequest;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,8 +18,8 @@ class WorkerRequestsTest {
     private static final String KNOWN_ID = "019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70";
 
     @Test
-    void bindsSignalIdAndBody() {
-        var request = bindFailRequest(KNOWN_ID, "{\"token\": \"abcdefghij0123456789.3\", \"retryAfterSeconds\": 9.0}");
+    void parsesSignalIdAndBody() {
+        var request = parseFailRequest(KNOWN_ID, "{\"token\": \"abcdefghij0123456789.3\", \"retryAfterSeconds\": 9.0}");
 
         assertThat(request.claim().signal()).hasToString(KNOWN_ID);
         assertThat(request.retryAfter()).contains(Duration.ofSeconds(9));
@@ -30,20 +28,20 @@ class WorkerRequestsTest {
 
     @Test
     void reportsUnknownFieldBeforeMalformedSignalId() {
-        assertThatThrownBy(() -> bindFailRequest("malformed", "{\"dead\": 1, \"id\": 1}"))
+        assertThatThrownBy(() -> parseFailRequest("malformed", "{\"dead\": 1, \"id\": 1}"))
                 .hasMessage("Unknown field 'id' in the request body."
                         + " Supported fields: token, retryAfterSeconds, dead, detail.");
     }
 
     @Test
     void reportsMalformedSignalIdBeforeInvalidField() {
-        assertThatThrownBy(() -> bindFailRequest("malformed", "{\"token\": 1}"))
+        assertThatThrownBy(() -> parseFailRequest("malformed", "{\"token\": 1}"))
                 .hasMessageStartingWith("No signal with this ID exists.");
     }
 
     @Test
     void validatesFieldsInFixedOrder() {
-        assertThatThrownBy(() -> bindFailRequest(KNOWN_ID, "{\"dead\": 1, \"token\": null}"))
+        assertThatThrownBy(() -> parseFailRequest(KNOWN_ID, "{\"dead\": 1, \"token\": null}"))
                 .hasMessageStartingWith("The field 'token'")
                 .hasMessageEndingWith("but it is missing.");
     }
@@ -52,11 +50,11 @@ class WorkerRequestsTest {
     void showsRejectedValueAsJson() {
         var body = "{\"max\": [1.50, 1e999, 99999999999999999999, {\"a\": null}]}".getBytes(UTF_8);
 
-        assertThatThrownBy(() -> JsonBinder.bind(body, ClaimRequest.class, Map.of()))
+        assertThatThrownBy(() -> ClaimRequest.parse(body))
                 .hasMessageEndingWith("but it is '[1.5,\"Infinity\",99999999999999999999,{\"a\":null}]'.");
     }
 
-    private static FailRequest bindFailRequest(String id, String body) {
-        return JsonBinder.bind(body.getBytes(UTF_8), FailRequest.class, Map.of(WorkerRequests.SIGNAL_ID, id));
+    private static FailRequest parseFailRequest(String id, String body) {
+        return FailRequest.parse(id, body.getBytes(UTF_8));
     }
 }
