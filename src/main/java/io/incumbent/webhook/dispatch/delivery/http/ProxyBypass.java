@@ -1,8 +1,7 @@
 package io.incumbent.webhook.dispatch.delivery.http;
 
 import io.incumbent.platform.network.ServerAddress;
-import java.math.BigInteger;
-import java.net.InetAddress;
+import io.smallrye.common.net.Inet;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -15,7 +14,6 @@ import java.util.regex.Pattern;
 record ProxyBypass(String noProxy) {
 
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
-    private static final Pattern NETWORK = Pattern.compile("(.+)/(\\d{1,3})");
 
     /** Matches {@code example.com:8080} or {@code [::1]:8080}. */
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.+]|[^:]+):(\\d{1,5})");
@@ -33,12 +31,9 @@ record ProxyBypass(String noProxy) {
     }
 
     private static boolean matchesEntry(String entry, String host, int port) {
-        var network = NETWORK.matcher(entry);
-        if (network.matches()) {
-            int prefixLength = Integer.parseInt(network.group(2));
-            var address = ServerAddress.parseIpAddress(host).map(InetAddress::getAddress);
-            var base = ServerAddress.parseIpAddress(network.group(1)).map(InetAddress::getAddress);
-            return address.isPresent() && base.isPresent() && sharePrefix(address.get(), base.get(), prefixLength);
+        var network = Inet.parseCidrAddress(entry);
+        if (network != null) {
+            return ServerAddress.parseIpAddress(host).filter(network::matches).isPresent();
         }
         var withPort = HOST_AND_PORT.matcher(entry);
         return withPort.matches()
@@ -60,12 +55,6 @@ record ProxyBypass(String noProxy) {
 
     private static boolean isInDomain(String host, String domain) {
         return host.equals(domain) || host.endsWith("." + domain);
-    }
-
-    private static boolean sharePrefix(byte[] first, byte[] second, int prefixLength) {
-        int hostBits = first.length * Byte.SIZE - prefixLength;
-        var differingBits = new BigInteger(1, first).xor(new BigInteger(1, second));
-        return first.length == second.length && differingBits.bitLength() <= hostBits;
     }
 
     private static String normalize(String host) {
