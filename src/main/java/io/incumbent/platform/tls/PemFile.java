@@ -1,10 +1,12 @@
 package io.incumbent.platform.tls;
 
-import io.incumbent.platform.config.TextFile;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.vertx.core.VertxException;
 import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -22,7 +24,8 @@ import java.util.regex.Pattern;
 /**
  * A file with certificates, a private key, or both. Text outside the PEM blocks, such as a byte order mark, is ignored.
  *
- * <p>Vert.x decodes PKCS#1 and SEC1 keys. Its complete PEM loader is not used, because it rejects Ed25519 keys.
+ * <p>Vert.x decodes PKCS#1 and SEC1 keys. Its complete PEM loader is not used, because it rejects Ed25519 keys, and a
+ * whole CA bundle if one certificate is damaged.
  */
 final class PemFile {
 
@@ -42,7 +45,8 @@ final class PemFile {
     /** Reads the file. Error messages refer to it by the name of the setting. */
     static PemFile read(String setting, Path path) throws IOException {
         try {
-            return new PemFile(setting, path, TextFile.read(path));
+            // PEM blocks are ASCII. ISO 8859-1 accepts any bytes around them, such as the comments in a CA bundle.
+            return new PemFile(setting, path, Files.readString(path, ISO_8859_1));
         } catch (IOException e) {
             throw new IOException(setting + " is " + path + ", but the file cannot be read (" + e + ")", e);
         }
@@ -53,8 +57,8 @@ final class PemFile {
         var certificates = validCertificates();
         int expected = text.split("-----BEGIN CERTIFICATE-----", -1).length - 1;
         if (expected == 0) {
-            throw invalid("it must be a PEM file containing a CERTIFICATE block. Convert a DER file with: openssl x509"
-                    + " -inform der");
+            throw invalid("it must be a PEM file in ASCII or UTF-8 containing a CERTIFICATE block. Convert a DER file"
+                    + " with: openssl x509 -inform der");
         }
         if (certificates.size() < expected) {
             throw invalid("it contains a CERTIFICATE block that is incomplete or damaged. Replace the file.");
@@ -98,7 +102,7 @@ final class PemFile {
         throw invalid(
                 text.contains("ENCRYPTED")
                         ? "the private key is encrypted. Decrypt it with: openssl pkey -in FILE -out NEW_FILE"
-                        : "it must be a PEM file containing a private key in PKCS#8, PKCS#1 or SEC1 format");
+                        : "it must be a PEM file in ASCII or UTF-8 containing a PKCS#8, PKCS#1 or SEC1 private key");
     }
 
     private static PrivateKey fromPkcs8(PKCS8EncodedKeySpec encoded) throws GeneralSecurityException {

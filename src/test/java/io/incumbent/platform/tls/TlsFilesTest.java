@@ -1,5 +1,6 @@
 package io.incumbent.platform.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,6 +48,15 @@ class TlsFilesTest {
 
         assertThat(identity.files().load().keyManager()).isPresent();
         assertThat(new Identity(combined, combined).files().load().keyManager()).isPresent();
+    }
+
+    @Test
+    void ignoresCommentThatIsNotUtf8() throws Exception {
+        var identity = ca.issue("client");
+        Files.writeString(
+                identity.certificate(), "# Autorit\u00e9\n" + Files.readString(identity.certificate()), ISO_8859_1);
+
+        assertThat(identity.files().load().keyManager()).isPresent();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.incumbent.platform.database.driver;
 
-import io.incumbent.platform.config.TextFile;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.incumbent.platform.tls.ReloadingTls;
 import io.incumbent.platform.tls.TlsFiles;
 import io.incumbent.platform.tls.TlsMaterial;
@@ -186,7 +187,7 @@ public final class PostgresSslFactory extends WrappedFactory {
 
     private static boolean contains(Path file, String marker) {
         try {
-            return TextFile.read(file).contains(marker);
+            return Files.readString(file, ISO_8859_1).contains(marker); // The file may be binary.
         } catch (IOException _) {
             return false; // The driver reports an unreadable file if it needs the file.
         }
