@@ -23,8 +23,8 @@ import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Sends each request on a new connection, so that a Kubernetes Service routes it independently. It does not use proxies
- * or follow redirects. It is based on {@link HttpURLConnection}, which starts faster than {@code java.net.http} in a
- * process that sends only one request.
+ * or follow redirects. It is based on {@link HttpURLConnection}, because {@code java.net.http} rejects host names with
+ * underscores, and starts more slowly in a process that sends only one request.
  *
  * @param timeout the maximum time from the start of a request to the last byte of the response
  * @param tls determines which certificates are trusted, or empty to use the JVM's default trust store

@@ -9,6 +9,7 @@ import java.util.Optional;
 /**
  * Formats rows as aligned columns that fit a terminal. The first column is never truncated, because it contains the IDs
  * that other commands take as arguments. The last column may use the rest of the line, and the others have a limit.
+ * The table of picocli is not used, because it interprets markup in the values.
  */
 public final class TextTable {
 

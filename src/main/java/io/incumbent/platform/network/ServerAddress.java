@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * The host and port of an HTTP or HTTPS URL. Use this instead of {@link URI#getHost()} and {@link URI#getPort()}, which
- * return nothing if the host name contains an underscore.
+ * return nothing if the host name contains an underscore. {@link java.net.URL} returns such a name, but also accepts
+ * malformed ones.
  *
  * @param host a host name, or an IP address without brackets
  */
