@@ -8,11 +8,8 @@ import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.HttpStatusClass;
-import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.format.DateTimeFormatter;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
@@ -128,20 +125,12 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
             if (value.matches("\\d+")) {
                 return Duration.ofSeconds(Long.parseLong(value));
             }
-            return parseDate(value)
+            return Optional.ofNullable(DateFormatter.parseHttpDate(value))
+                    .map(Date::toInstant)
                     .map(date -> Duration.between(clock.instant(), date))
                     .orElse(Duration.ZERO);
         } catch (NumberFormatException _) {
             return Duration.ZERO;
-        }
-    }
-
-    /** Tries the JDK first, because Netty, which parses all three formats of RFC 9110, ignores numeric zone offsets. */
-    private static Optional<Instant> parseDate(String value) {
-        try {
-            return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from));
-        } catch (DateTimeException _) {
-            return Optional.ofNullable(DateFormatter.parseHttpDate(value)).map(Date::toInstant);
         }
     }
 
