@@ -136,6 +136,6 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
 
     private Outcome failureOutcome(ClaimedSignal signal, Duration elapsed, Duration minDelay, String detail) {
         var delay = schedule.backoff(signal.source(), signal.handle().attempt(), minDelay);
-        return schedule.retryOrDeadLetter(signal.source(), signal.retryAge(), elapsed, delay, detail);
+        return schedule.retryOrDeadLetter(signal.source(), signal.timeInQueue(), elapsed, delay, detail);
     }
 }

@@ -55,15 +55,15 @@ public class RetrySchedule {
      * Returns the outcome of a failed attempt. The delay is shortened if necessary, so that the last attempt begins at
      * the maximum age. {@link Expire#ALWAYS} forbids an attempt at that age, so the last one begins shortly before.
      *
-     * @param retryAge the time from when the signal was stored or last retried manually until the attempt began
+     * @param timeInQueue the time from when the signal was stored or last retried manually until the attempt began
      * @param attemptDuration the time since the attempt began
      * @param error a one-line description of the failure
      */
     public Outcome retryOrDeadLetter(
-            String source, Duration retryAge, Duration attemptDuration, Duration delay, String error) {
+            String source, Duration timeInQueue, Duration attemptDuration, Duration delay, String error) {
         var policy = policies.of(source);
         var maxAge = policy.maxAge();
-        var remaining = maxAge.value().minus(retryAge);
+        var remaining = maxAge.value().minus(timeInQueue);
         Optional<Duration> nextDelay = switch (policy.expire()) {
             case FAILED -> remaining.isPositive() ? Optional.of(Durations.min(delay, remaining)) : Optional.empty();
             case ALWAYS -> delayBeforeExpiry(maxAge.value(), remaining, attemptDuration, delay);

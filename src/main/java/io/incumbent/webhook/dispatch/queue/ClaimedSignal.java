@@ -18,8 +18,8 @@ import java.util.Optional;
  * @param json whether the body is JSON
  * @param receivedAt when the signal was stored, according to the database clock
  * @param age how long ago the signal was stored, according to the database clock
- * @param retryAge how long ago the signal was stored or last retried manually, which determines when it is
- *     dead-lettered
+ * @param timeInQueue how long ago the signal was stored or last retried manually. It includes earlier attempts and
+ *     their backoff, and determines when the signal is dead-lettered.
  * @param term the term that fenced the claim, or empty if all instances process signals
  */
 public record ClaimedSignal(
@@ -35,7 +35,7 @@ public record ClaimedSignal(
         SignalBody body,
         Instant receivedAt,
         Duration age,
-        Duration retryAge,
+        Duration timeInQueue,
         Optional<Term> term) {
 
     /** Returns a copy with the given body, and with the time that it took to read the body added to both ages. */
@@ -53,7 +53,7 @@ public record ClaimedSignal(
                 newBody,
                 receivedAt,
                 age.plus(readTime),
-                retryAge.plus(readTime),
+                timeInQueue.plus(readTime),
                 term);
     }
 

@@ -62,7 +62,7 @@ class ExpiredSignals {
         var expired = new HashMap<ClaimHandle, Outcome>();
         for (var signal : signals) {
             expiry.maxAge(signal.source())
-                    .filter(maxAge -> signal.retryAge().compareTo(maxAge.value()) >= 0)
+                    .filter(maxAge -> signal.timeInQueue().compareTo(maxAge.value()) >= 0)
                     .ifPresent(maxAge -> expired.put(signal.handle(), maxAge.expired(signal.age())));
         }
         if (expired.isEmpty()) {

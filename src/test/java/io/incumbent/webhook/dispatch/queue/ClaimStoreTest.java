@@ -85,13 +85,13 @@ class ClaimStoreTest {
         settle(workerA, claim(workerA, 1).getFirst(), new Dead("410", "410"));
         queue.retryDeadLetters();
         var neverRetried = claim(workerA, 1).getFirst();
-        assertThat(neverRetried.retryAge()).isEqualTo(neverRetried.age()).isGreaterThanOrEqualTo(Duration.ofDays(3));
+        assertThat(neverRetried.timeInQueue()).isEqualTo(neverRetried.age()).isGreaterThanOrEqualTo(Duration.ofDays(3));
         settle(workerA, neverRetried, new Requeued());
         queue.execute("UPDATE deliveries SET retried_at = clock_timestamp() - interval '1 hour'");
 
         var retried = claim(workerA, 1).getFirst();
 
-        assertThat(retried.retryAge()).isBetween(Duration.ofHours(1), Duration.ofMinutes(70));
+        assertThat(retried.timeInQueue()).isBetween(Duration.ofHours(1), Duration.ofMinutes(70));
         assertThat(retried.age()).isGreaterThanOrEqualTo(Duration.ofDays(3));
     }
 
