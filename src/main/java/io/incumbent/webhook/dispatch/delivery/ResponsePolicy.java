@@ -8,11 +8,8 @@ import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.HttpStatusClass;
-import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.format.DateTimeFormatter;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
@@ -128,7 +125,8 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
             if (value.matches("\\d+")) {
                 return Duration.ofSeconds(Long.parseLong(value));
             }
-            return parseDate(value)
+            return Optional.ofNullable(DateFormatter.parseHttpDate(value))
+                    .map(Date::toInstant)
                     .map(date -> Duration.between(clock.instant(), date))
                     .orElse(Duration.ZERO);
         } catch (NumberFormatException _) {
@@ -136,17 +134,8 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
         }
     }
 
-    /** Tries the JDK first, because Netty, which parses all three formats of RFC 9110, ignores numeric zone offsets. */
-    private static Optional<Instant> parseDate(String value) {
-        try {
-            return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from));
-        } catch (DateTimeException _) {
-            return Optional.ofNullable(DateFormatter.parseHttpDate(value)).map(Date::toInstant);
-        }
-    }
-
     private Outcome failureOutcome(ClaimedSignal signal, Duration elapsed, Duration minDelay, String detail) {
         var delay = schedule.backoff(signal.source(), signal.handle().attempt(), minDelay);
-        return schedule.retryOrDeadLetter(signal.source(), signal.retryAge(), elapsed, delay, detail);
+        return schedule.retryOrDeadLetter(signal.source(), signal.timeInQueue(), elapsed, delay, detail);
     }
 }
