@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Compares the responses that senders received with the requests that the target saw, and reports violations. */
-final class DeliveryAudit {
+public final class DeliveryAudit {
 
     /**
      * The grace period for requests with a stale term, measured from when a resumed process first responds.
@@ -31,7 +31,7 @@ final class DeliveryAudit {
     private int duplicatedCount;
     private int lateCount;
 
-    DeliveryAudit(Map<Integer, SendLog> sendLogs, ReceivedRequests target, List<Resumption> resumptions) {
+    public DeliveryAudit(Map<Integer, SendLog> sendLogs, ReceivedRequests target, List<Resumption> resumptions) {
         this.sendLogs = sendLogs;
         this.target = target;
         this.resumptions = resumptions;
@@ -42,7 +42,7 @@ final class DeliveryAudit {
      *
      * @param recovered whether the target has stopped rejecting signals permanently
      */
-    void checkEffects(boolean recovered) {
+    public void checkEffects(boolean recovered) {
         sendLogs.forEach((number, sendLog) -> {
             int effectCount = target.effectCounts().getOrDefault(number, 0);
             if (effectCount == 0
@@ -66,7 +66,7 @@ final class DeliveryAudit {
     }
 
     /** Checks the terms, attempt numbers and idempotency keys of the requests that the target received. */
-    void checkRequests() {
+    public void checkRequests() {
         var attempts = new HashMap<String, List<DeliveryRequest>>();
         var highestTermRequests = new HashMap<String, DeliveryRequest>();
         var keysByNumber = new HashMap<Integer, Set<String>>();
@@ -111,7 +111,7 @@ final class DeliveryAudit {
     /**
      * Checks per-customer ordering: if one signal was stored before another was sent, it must also take effect first.
      */
-    void checkOrdering(Set<Integer> exempt) {
+    public void checkOrdering(Set<Integer> exempt) {
         var byCustomer = new TreeMap<String, List<Integer>>();
         sendLogs.keySet().stream()
                 .filter(number -> !exempt.contains(number) && sendLog(number).isStored())
@@ -139,24 +139,24 @@ final class DeliveryAudit {
         return target.processingOrder(id);
     }
 
-    void addViolations(List<String> errors) {
+    public void addViolations(List<String> errors) {
         violations.addAll(errors);
     }
 
-    List<String> violations() {
+    public List<String> violations() {
         return violations;
     }
 
-    int lostCount() {
+    public int lostCount() {
         return lostCount;
     }
 
-    int duplicatedCount() {
+    public int duplicatedCount() {
         return duplicatedCount;
     }
 
     /** Returns the number of requests with a stale term that a process sent immediately after it resumed. */
-    int toleratedStaleTermCount() {
+    public int toleratedStaleTermCount() {
         return lateCount;
     }
 }

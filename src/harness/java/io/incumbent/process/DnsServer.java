@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * A UDP DNS server for processes that are started with {@link #commandPrefix}. It resolves A queries for the registered
  * names, and returns an empty response to all other queries. Tests can change the addresses and simulate an outage.
  */
-final class DnsServer implements AutoCloseable {
+public final class DnsServer implements AutoCloseable {
 
     /** The TTL of every record. Resolvers must not cache an address for longer than this. */
     private static final int TTL_SECONDS = 5;
@@ -72,7 +72,7 @@ final class DnsServer implements AutoCloseable {
     }
 
     /** Starts a server on the standard DNS port, or returns empty if the current user may not bind to it. */
-    static Optional<DnsServer> start(String address) {
+    public static Optional<DnsServer> start(String address) {
         try {
             return Optional.of(new DnsServer(new DatagramSocket(new InetSocketAddress(address, PORT))));
         } catch (IOException e) {
@@ -81,7 +81,7 @@ final class DnsServer implements AutoCloseable {
     }
 
     /** Returns whether a process can be given its own resolv.conf, which requires Linux and root privileges. */
-    static boolean canOverrideResolvConf() {
+    public static boolean canOverrideResolvConf() {
         try {
             return new ProcessBuilder("unshare", "--mount", "mount", "--bind", "/etc/hosts", "/etc/resolv.conf")
                             .redirectErrorStream(true)
@@ -98,7 +98,7 @@ final class DnsServer implements AutoCloseable {
     }
 
     /** Returns a command prefix that runs a process with this server as its only DNS server. */
-    List<String> commandPrefix(Path directory) throws IOException {
+    public List<String> commandPrefix(Path directory) throws IOException {
         var file = Files.writeString(
                 directory.resolve("resolv.conf"),
                 "nameserver " + socket.getLocalAddress().getHostAddress() + "\n");
@@ -112,7 +112,7 @@ final class DnsServer implements AutoCloseable {
     }
 
     /** Maps the name to the given address, replacing any previous address. */
-    void setAddress(String name, String address) {
+    public void setAddress(String name, String address) {
         try {
             addresses.put(name, InetAddress.getByName(address));
         } catch (IOException e) {
@@ -121,24 +121,24 @@ final class DnsServer implements AutoCloseable {
     }
 
     /** Sets whether the server drops queries. Dropped queries are still recorded. */
-    void setUnresponsive(boolean unresponsive) {
+    public void setUnresponsive(boolean unresponsive) {
         this.unresponsive = unresponsive;
     }
 
     /** Returns whether a query for this name has been answered. */
-    boolean hasAnswered(String name) {
+    public boolean hasAnswered(String name) {
         return queries.stream().anyMatch(recorded -> recorded.name().equals(name) && recorded.answered());
     }
 
     /** Returns the number of A queries for this name that got no response. */
-    long unansweredQueryCount(String name) {
+    public long unansweredQueryCount(String name) {
         return queries.stream()
                 .filter(recorded -> recorded.name().equals(name) && !recorded.answered())
                 .count();
     }
 
     /** Returns the shortest interval between two A queries for this name, or empty if there were fewer than two. */
-    Optional<Duration> minQueryInterval(String name) {
+    public Optional<Duration> minQueryInterval(String name) {
         var times = queries.stream()
                 .filter(recorded -> recorded.name().equals(name))
                 .mapToLong(RecordedQuery::at)

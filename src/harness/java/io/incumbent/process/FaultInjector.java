@@ -10,10 +10,10 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 
 /** Kills, freezes and reconfigures instances one at a time, and waits for a leader after each fault. */
-final class FaultInjector {
+public final class FaultInjector {
 
     /** A fault to inject into an instance. */
-    enum InstanceFault {
+    public enum InstanceFault {
         KILL_LEADER,
         PAUSE_LEADER,
         KILL_STANDBY,
@@ -31,7 +31,7 @@ final class FaultInjector {
      * @param resumedAt the {@link System#nanoTime} just before SIGCONT was sent
      * @param respondedAt when the process was first seen to respond again
      */
-    record Resumption(long term, long resumedAt, long respondedAt) {}
+    public record Resumption(long term, long resumedAt, long respondedAt) {}
 
     private record Leader(InstanceProcess process, long term) {}
 
@@ -44,11 +44,11 @@ final class FaultInjector {
     private int pauses;
     private int switches;
 
-    FaultInjector(RestartingCluster cluster) {
+    public FaultInjector(RestartingCluster cluster) {
         this.cluster = cluster;
     }
 
-    void inject(InstanceFault fault) throws IOException {
+    public void inject(InstanceFault fault) throws IOException {
         switch (fault) {
             case KILL_LEADER -> kill(awaitLeader(Optional.empty()));
             case PAUSE_LEADER -> pauseLeader();
@@ -138,19 +138,19 @@ final class FaultInjector {
                 .orElseThrow();
     }
 
-    int kills() {
+    public int kills() {
         return kills;
     }
 
-    int switches() {
+    public int switches() {
         return switches;
     }
 
-    int pauses() {
+    public int pauses() {
         return pauses;
     }
 
-    List<Resumption> resumptions() {
+    public List<Resumption> resumptions() {
         return resumptions;
     }
 }

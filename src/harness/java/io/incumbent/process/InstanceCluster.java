@@ -25,18 +25,18 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /** The instances of one test, in their own election group. Closing the cluster kills them and deletes their logs. */
-final class InstanceCluster implements AutoCloseable {
+public final class InstanceCluster implements AutoCloseable {
 
     /** The startup timeout. It is generous, because three instances normally start within a few seconds. */
-    static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    public static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-    static final Duration TTL = Duration.ofSeconds(3);
+    public static final Duration TTL = Duration.ofSeconds(3);
 
     /**
      * Short timings for an instance whose lease must expire. On a busy machine, that instance can lose leadership at
      * any time, which the test must tolerate.
      */
-    static final Map<String, String> FAST_TIMINGS = Map.of(
+    public static final Map<String, String> FAST_TIMINGS = Map.of(
             "INCUMBENT_ELECTION_TTL", TTL.toString(),
             "INCUMBENT_ELECTION_RENEW_INTERVAL", "900ms",
             "INCUMBENT_ELECTION_MARGIN", "300ms",
@@ -44,13 +44,13 @@ final class InstanceCluster implements AutoCloseable {
             "INCUMBENT_ELECTION_DRAIN_TIMEOUT", "1s");
 
     /** The default timings with a longer call timeout. Leadership survives a stall of up to five seconds. */
-    static final Map<String, String> STALL_TOLERANT_TIMINGS = Map.of("INCUMBENT_ELECTION_CALL_TIMEOUT", "3s");
+    public static final Map<String, String> STALL_TOLERANT_TIMINGS = Map.of("INCUMBENT_ELECTION_CALL_TIMEOUT", "3s");
 
     /**
      * Timings under which leadership cannot lapse, because the TTL is longer than any wait in a test. Use them unless
      * the test needs this instance's lease to expire.
      */
-    static final Map<String, String> STABLE_TIMINGS = Map.of(
+    public static final Map<String, String> STABLE_TIMINGS = Map.of(
             "INCUMBENT_ELECTION_TTL", "10m",
             "INCUMBENT_ELECTION_RENEW_INTERVAL", "5s",
             "INCUMBENT_ELECTION_CALL_TIMEOUT", "5s",
@@ -61,7 +61,7 @@ final class InstanceCluster implements AutoCloseable {
      * Like {@link #STABLE_TIMINGS}, for tests that wait for renewals or retries. A single store call can time out on a
      * busy machine, so the TTL is long enough for many retries but lets a lease expire if its release fails.
      */
-    static final Map<String, String> FREQUENT_RENEWALS = withOverrides(
+    public static final Map<String, String> FREQUENT_RENEWALS = withOverrides(
             STABLE_TIMINGS,
             Map.of(
                     "INCUMBENT_ELECTION_TTL",
@@ -72,17 +72,17 @@ final class InstanceCluster implements AutoCloseable {
                     "1s"));
 
     /** JDBC URL parameters for tests that must not fail because a single login is slow on a busy machine. */
-    static final String LONG_LOGIN_TIMEOUTS =
+    public static final String LONG_LOGIN_TIMEOUTS =
             "connectTimeout=30&socketTimeout=30&loginTimeout=30&sslResponseTimeout=30000";
 
     /** The variable that selects the lease store. */
-    static final String LEASE_STORE = "INCUMBENT_ELECTION_LEASE_STORE";
+    public static final String LEASE_STORE = "INCUMBENT_ELECTION_LEASE_STORE";
 
     /** The native binary if one is configured, and the JAR otherwise. */
-    static final Path PROGRAM = Path.of(System.getProperty(
+    public static final Path PROGRAM = Path.of(System.getProperty(
             "incumbent.binary", System.getProperty("incumbent.jar", "target/quarkus-app/quarkus-run.jar")));
 
-    static final boolean ON_JVM = PROGRAM.toString().endsWith(".jar");
+    public static final boolean ON_JVM = PROGRAM.toString().endsWith(".jar");
 
     private final ProcessGroup processes;
     private final Map<String, String> environment;
@@ -99,7 +99,7 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Creates a cluster with no instances. */
-    static InstanceCluster of(Map<String, String> environment) throws IOException {
+    public static InstanceCluster of(Map<String, String> environment) throws IOException {
         return of(environment, List.of());
     }
 
@@ -108,19 +108,19 @@ final class InstanceCluster implements AutoCloseable {
      *
      * @param wrapper a command prefix, such as {@code unshare}, through which each process is started
      */
-    static InstanceCluster of(Map<String, String> environment, List<String> wrapper) throws IOException {
+    public static InstanceCluster of(Map<String, String> environment, List<String> wrapper) throws IOException {
         var merged = new HashMap<>(environment);
         merged.putIfAbsent("INCUMBENT_ELECTION_GROUP", "g" + UUID.randomUUID());
         return new InstanceCluster(merged, wrapper);
     }
 
     /** Creates a cluster whose processes have a group only if their own settings or arguments name one. */
-    static InstanceCluster withoutGroup(Map<String, String> environment) throws IOException {
+    public static InstanceCluster withoutGroup(Map<String, String> environment) throws IOException {
         return new InstanceCluster(environment, List.of());
     }
 
     /** Creates a cluster with the {@link #stableEnvironment} and its own migrated database on the shared server. */
-    static InstanceCluster stable(RedisServer redis, Map<String, String> settings, String... wrapper)
+    public static InstanceCluster stable(RedisServer redis, Map<String, String> settings, String... wrapper)
             throws IOException {
         var postgres = PostgresServer.shared();
         return of(
@@ -129,14 +129,14 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Creates a database whose schema an instance recognizes as current, which saves it the migration. */
-    static String migratedDatabase(PostgresServer postgres) {
+    public static String migratedDatabase(PostgresServer postgres) {
         var url = postgres.migratedDatabase();
         PostgresServer.execute(url, "ALTER TABLE IF EXISTS flyway_schema_history RENAME TO incumbent_schema_history");
         return url;
     }
 
     /** Returns the environment variables that point an instance at the given stores. */
-    static Map<String, String> storeEnvironment(PostgresServer postgres, String database, RedisServer redis) {
+    public static Map<String, String> storeEnvironment(PostgresServer postgres, String database, RedisServer redis) {
         return Map.of(
                 "INCUMBENT_DATABASE_URL", database,
                 "INCUMBENT_DATABASE_USERNAME", postgres.user(),
@@ -144,7 +144,7 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Points an instance at closed ports, so that it cannot reach a developer's stores on the default ports. */
-    static Map<String, String> unreachableStores() {
+    public static Map<String, String> unreachableStores() {
         return Map.of(
                 "INCUMBENT_DATABASE_URL",
                 "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
@@ -153,75 +153,75 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Like {@link #storeEnvironment}, but with {@link #STABLE_TIMINGS} and {@link #LONG_LOGIN_TIMEOUTS}. */
-    static Map<String, String> stableEnvironment(PostgresServer postgres, String database, RedisServer redis) {
+    public static Map<String, String> stableEnvironment(PostgresServer postgres, String database, RedisServer redis) {
         return withOverrides(STABLE_TIMINGS, storeEnvironment(postgres, database + "?" + LONG_LOGIN_TIMEOUTS, redis));
     }
 
-    static Map<String, String> withOverrides(Map<String, String> base, Map<String, String> overrides) {
+    public static Map<String, String> withOverrides(Map<String, String> base, Map<String, String> overrides) {
         var merged = new HashMap<>(base);
         merged.putAll(overrides);
         return Map.copyOf(merged);
     }
 
     /** Sets the executable for processes that are started from now on. */
-    void useProgram(Path executable) {
+    public void useProgram(Path executable) {
         program = executable;
     }
 
-    String group() {
+    public String group() {
         return setting("INCUMBENT_ELECTION_GROUP");
     }
 
     /** Returns the value of an environment variable that all instances share. */
-    String setting(String name) {
+    public String setting(String name) {
         return environment.getOrDefault(name, "");
     }
 
-    InstanceProcess start() throws IOException {
+    public InstanceProcess start() throws IOException {
         return start(Map.of());
     }
 
-    InstanceProcess start(Map<String, String> overrides) throws IOException {
+    public InstanceProcess start(Map<String, String> overrides) throws IOException {
         return start(overrides, Ports.free());
     }
 
-    InstanceProcess start(Map<String, String> overrides, int httpPort) throws IOException {
+    public InstanceProcess start(Map<String, String> overrides, int httpPort) throws IOException {
         var instance = launch(overrides, httpPort, List.of());
         instances.add(instance);
         return instance;
     }
 
     /** Runs {@code incumbent <arguments>}. The process is not tracked as a member of the cluster. */
-    InstanceProcess run(Map<String, String> overrides, String... arguments) throws IOException {
+    public InstanceProcess run(Map<String, String> overrides, String... arguments) throws IOException {
         return launch(overrides, Ports.free(), List.of(arguments));
     }
 
     /** Runs a command to completion, asserts its exit code, and returns its output. */
-    String execute(Map<String, String> overrides, int exitCode, String... arguments) throws IOException {
+    public String execute(Map<String, String> overrides, int exitCode, String... arguments) throws IOException {
         var command = run(overrides, arguments);
         assertThat(command.awaitExit()).as(() -> log(command)).isEqualTo(exitCode);
         return log(command);
     }
 
     /** Queries the cluster's database. The columns of each row are separated by spaces. */
-    List<String> rows(String query) {
+    public List<String> rows(String query) {
         return LeadershipStoreFixture.rows(setting("INCUMBENT_DATABASE_URL"), query);
     }
 
-    void awaitRows(String query, String... expected) {
+    public void awaitRows(String query, String... expected) {
         Awaitility.await(query)
                 .atMost(START_TIMEOUT)
                 .untilAsserted(() -> assertThat(rows(query)).as(this::logs).containsExactly(expected));
     }
 
     /** Waits until the given number of standbys could take over. They need not serve HTTP. */
-    void awaitStandbys(int count) {
+    public void awaitStandbys(int count) {
         awaitRows(
                 "SELECT count(*) FROM instances WHERE may_take_over AND group_name = '" + group() + "'",
                 Integer.toString(count));
     }
 
-    void awaitLeadership(InstanceProcess instance) {
+    public void awaitLeadership(InstanceProcess instance) {
         Awaitility.await("the instance is the leader")
                 .atMost(START_TIMEOUT)
                 .untilAsserted(() -> assertThat(isLeader(instance))
@@ -240,7 +240,7 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Waits until renewals have extended the leadership validity period the given number of times. */
-    void awaitRenewals(InstanceProcess leader, int count) {
+    public void awaitRenewals(InstanceProcess leader, int count) {
         var previous = new AtomicReference<>(Double.MAX_VALUE);
         for (int i = 0; i < count; i++) {
             Awaitility.await("a renewal")
@@ -250,22 +250,22 @@ final class InstanceCluster implements AutoCloseable {
         }
     }
 
-    double metric(InstanceProcess instance, String name, String label) {
+    public double metric(InstanceProcess instance, String name, String label) {
         return client.metric(instance.managementPort(), name, label);
     }
 
-    String id(InstanceProcess instance) {
+    public String id(InstanceProcess instance) {
         return awaitView(instance).instance();
     }
 
     /** Sends SIGKILL to the instance and removes it from the cluster. */
-    void kill(InstanceProcess instance) {
+    public void kill(InstanceProcess instance) {
         instances.remove(instance);
         instance.kill();
     }
 
     /** Replaces instances that have exited, grows the cluster to the given size, and returns its leader. */
-    InstanceProcess scaleAndAwaitLeader(int size) throws IOException {
+    public InstanceProcess scaleAndAwaitLeader(int size) throws IOException {
         instances.removeIf(instance -> !instance.isAlive());
         while (instances.size() < size) {
             start();
@@ -284,7 +284,7 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Returns everything that the process has written to stdout and stderr. */
-    String log(InstanceProcess instance) {
+    public String log(InstanceProcess instance) {
         try {
             var log = Optional.ofNullable(logs.get(instance)).orElseThrow();
             // Decode leniently, because a killed process may stop in the middle of a character.
@@ -295,24 +295,24 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Returns the output of all processes, including those that have exited. */
-    String logs() {
+    public String logs() {
         return logs.keySet().stream().map(this::log).collect(Collectors.joining("\n--\n"));
     }
 
-    LeadershipClient client() {
+    public LeadershipClient client() {
         return client;
     }
 
-    Optional<LeadershipView> view(InstanceProcess instance) {
+    public Optional<LeadershipView> view(InstanceProcess instance) {
         return instance.isPaused() ? Optional.empty() : client.leadership(instance.httpPort());
     }
 
-    boolean isLeader(InstanceProcess instance) {
+    public boolean isLeader(InstanceProcess instance) {
         return view(instance).filter(LeadershipView::isLeader).isPresent();
     }
 
     /** Returns the instance's first response. A request is repeated only if it gets no response in time. */
-    LeadershipView awaitView(InstanceProcess instance) {
+    public LeadershipView awaitView(InstanceProcess instance) {
         return Awaitility.await("the instance responds")
                 .atMost(START_TIMEOUT)
                 .pollInSameThread()
@@ -321,25 +321,25 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     /** Asserts that the instance is the leader, without waiting for it to become one, and returns its term. */
-    long leaderTerm(InstanceProcess instance) {
+    public long leaderTerm(InstanceProcess instance) {
         var view = awaitView(instance);
         assertThat(view.isLeader()).as(() -> view + "\n" + instance.logTail(8)).isTrue();
         return view.term().orElseThrow();
     }
 
-    List<InstanceProcess> leaders() {
+    public List<InstanceProcess> leaders() {
         return instances.stream()
                 .filter(InstanceProcess::isAlive)
                 .filter(this::isLeader)
                 .toList();
     }
 
-    List<InstanceProcess> others(InstanceProcess excluded) {
+    public List<InstanceProcess> others(InstanceProcess excluded) {
         return instances.stream().filter(instance -> instance != excluded).toList();
     }
 
     /** Waits until all instances are registered and exactly one is the leader, and returns that one. */
-    InstanceProcess awaitLeader() {
+    public InstanceProcess awaitLeader() {
         var leader = new AtomicReference<InstanceProcess>();
         Awaitility.await("a leader and registered standbys")
                 .atMost(START_TIMEOUT)
@@ -360,7 +360,7 @@ final class InstanceCluster implements AutoCloseable {
      * Returns the latest terms, newest first. Retries until the instance returns the requested number of terms, because
      * a single query can time out on a busy machine.
      */
-    List<HistoryRow> awaitHistory(InstanceProcess instance, int terms) {
+    public List<HistoryRow> awaitHistory(InstanceProcess instance, int terms) {
         return Awaitility.await("the history")
                 .atMost(START_TIMEOUT)
                 .pollInSameThread()

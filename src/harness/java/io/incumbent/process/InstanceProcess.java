@@ -105,7 +105,7 @@ public final class InstanceProcess {
     }
 
     /** Waits until the log contains a match for the regular expression. Prefer the HTTP API if it has the same fact. */
-    void awaitLog(String regex) {
+    public void awaitLog(String regex) {
         LogTail.awaitMatch(launch.log(), Integer.MAX_VALUE, regex);
     }
 
@@ -119,7 +119,7 @@ public final class InstanceProcess {
     }
 
     /** Waits until the process has exited, and returns its exit code. */
-    int awaitExit() {
+    public int awaitExit() {
         return assertThat(exit())
                 .as(() -> logTail(20))
                 .succeedsWithin(InstanceCluster.START_TIMEOUT)

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * <p>A response is compared only with responses that had arrived before its request was sent. A slow response therefore
  * never counts as a violation.
  */
-final class LeaderAudit implements AutoCloseable {
+public final class LeaderAudit implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -27,7 +27,7 @@ final class LeaderAudit implements AutoCloseable {
     private volatile boolean closed;
 
     /** Polls the instance until it exits. Each instance has its own thread, so a frozen one delays no other. */
-    void watch(InstanceProcess instance) {
+    public void watch(InstanceProcess instance) {
         Thread.ofVirtual().name("leader-audit").start(() -> {
             while (!closed && instance.isAlive()) {
                 sample(() -> client.leadership(instance.httpPort()));
@@ -37,7 +37,7 @@ final class LeaderAudit implements AutoCloseable {
     }
 
     /** Sends one request and checks its response. */
-    void sample(Supplier<Optional<LeadershipView>> request) {
+    public void sample(Supplier<Optional<LeadershipView>> request) {
         long highestBefore = highestTerm.get();
         request.get().filter(LeadershipView::isLeader).ifPresent(view -> {
             long term = view.term().orElseThrow();
@@ -54,7 +54,7 @@ final class LeaderAudit implements AutoCloseable {
     }
 
     /** Checks that each recorded term ended before the next one began. The history is ordered newest first. */
-    void checkHistory(List<HistoryRow> history) {
+    public void checkHistory(List<HistoryRow> history) {
         for (int i = 1; i < history.size(); i++) {
             var later = history.get(i - 1);
             var earlier = history.get(i);
@@ -65,16 +65,16 @@ final class LeaderAudit implements AutoCloseable {
         }
     }
 
-    long highestTerm() {
+    public long highestTerm() {
         return highestTerm.get();
     }
 
     /** Returns the number of terms in which a leader was observed. */
-    int termCount() {
+    public int termCount() {
         return leadersByTerm.size();
     }
 
-    List<String> violations() {
+    public List<String> violations() {
         return List.copyOf(violations);
     }
 

@@ -21,7 +21,7 @@ import java.util.stream.StreamSupport;
 public final class LeadershipClient implements AutoCloseable {
 
     /** The status that is reported when the port is closed or the request times out. */
-    static final int NO_RESPONSE = 0;
+    public static final int NO_RESPONSE = 0;
 
     /** The history also lists leaderless periods, so several entries are requested for each term. */
     private static final int ENTRIES_PER_TERM = 5;
@@ -65,7 +65,7 @@ public final class LeadershipClient implements AutoCloseable {
     }
 
     /** Returns the status code of a {@code GET} request, as the kubelet or a load balancer would see it. */
-    int status(int port, String path) {
+    public int status(int port, String path) {
         return get(port, path).map(HttpResponse::statusCode).orElse(NO_RESPONSE);
     }
 

@@ -25,7 +25,7 @@ public record LeadershipView(
         Optional<String> leader,
         Duration worstCaseFailover) {
 
-    static LeadershipView of(JsonNode response) {
+    public static LeadershipView of(JsonNode response) {
         var term = response.path("term");
         var leader = response.path("leader").path("instance");
         return new LeadershipView(

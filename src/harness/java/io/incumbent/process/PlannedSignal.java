@@ -11,7 +11,7 @@ import java.util.Random;
  * @param number identifies the signal; duplicates have the same number
  * @param standbyFirst whether the first attempt goes to a standby
  */
-record PlannedSignal(int number, boolean standbyFirst) {
+public record PlannedSignal(int number, boolean standbyFirst) {
 
     private static final int CUSTOMERS = 50;
 
@@ -21,7 +21,7 @@ record PlannedSignal(int number, boolean standbyFirst) {
      *
      * @param seed determines the order
      */
-    static List<PlannedSignal> plan(int count, long seed) {
+    public static List<PlannedSignal> plan(int count, long seed) {
         var random = new Random(seed);
         int duplicates = count / 3;
         int originals = count - duplicates;

@@ -4,23 +4,23 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Measures the CPU time that a process has used since this object was created. */
-final class ProcessCpuTime {
+public final class ProcessCpuTime {
 
     private final ProcessHandle process;
     private final Duration initialCpuTime;
     private final long startedAt = System.nanoTime();
 
-    ProcessCpuTime(long pid) {
+    public ProcessCpuTime(long pid) {
         process = ProcessHandle.of(pid).orElseThrow();
         initialCpuTime = totalCpuTime();
     }
 
-    Duration elapsed() {
+    public Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - startedAt);
     }
 
     /** Returns the average CPU usage as a percentage of one core. */
-    double percent() {
+    public double percent() {
         return 100.0
                 * totalCpuTime().minus(initialCpuTime).toNanos()
                 / elapsed().toNanos();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The requests that a delivery target received, and their effects. */
-interface ReceivedRequests {
+public interface ReceivedRequests {
 
     /**
      * One delivery request.

@@ -18,7 +18,7 @@ public final class ResidentMemory {
     }
 
     /** Returns the part in mapped files, which the kernel can reclaim when a container reaches its limit. */
-    static double fileMegabytes(long pid) throws IOException {
+    public static double fileMegabytes(long pid) throws IOException {
         return read(pid, "RssFile:");
     }
 

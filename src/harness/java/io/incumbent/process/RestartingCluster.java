@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 
 /** A cluster whose instances are killed and replaced, behind a simulated load balancer that polls for readiness. */
-final class RestartingCluster implements AutoCloseable {
+public final class RestartingCluster implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int AUDITED_TERMS = 20;
@@ -31,7 +31,7 @@ final class RestartingCluster implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    static RestartingCluster of(int size, Map<String, String> environment) throws IOException {
+    public static RestartingCluster of(int size, Map<String, String> environment) throws IOException {
         var cluster = new RestartingCluster(InstanceCluster.of(environment));
         try {
             for (int i = 0; i < size; i++) {
@@ -46,7 +46,7 @@ final class RestartingCluster implements AutoCloseable {
         }
     }
 
-    void addInstance() throws IOException {
+    public void addInstance() throws IOException {
         addInstance(Map.of());
     }
 
@@ -73,7 +73,7 @@ final class RestartingCluster implements AutoCloseable {
     }
 
     /** Returns the audit of all leaders so far, after adding the recorded history to it. */
-    LeaderAudit auditLeaders() {
+    public LeaderAudit auditLeaders() {
         leaderAudit.checkHistory(Awaitility.await("the history")
                 .atMost(InstanceCluster.START_TIMEOUT)
                 .pollInSameThread()
@@ -88,7 +88,7 @@ final class RestartingCluster implements AutoCloseable {
         instance.kill();
     }
 
-    void killAll() {
+    public void killAll() {
         running.forEach(this::kill);
     }
 
@@ -101,7 +101,7 @@ final class RestartingCluster implements AutoCloseable {
         return readyInstance;
     }
 
-    Optional<InstanceProcess> randomInstance() {
+    public Optional<InstanceProcess> randomInstance() {
         var all = List.copyOf(running);
         return all.isEmpty()
                 ? Optional.empty()
@@ -113,7 +113,7 @@ final class RestartingCluster implements AutoCloseable {
     }
 
     /** Waits until every running instance has opened its ports and can reach the database. */
-    void awaitAllResponding() {
+    public void awaitAllResponding() {
         Awaitility.await("all instances to respond")
                 .atMost(InstanceCluster.START_TIMEOUT)
                 .pollInSameThread()
@@ -136,7 +136,7 @@ final class RestartingCluster implements AutoCloseable {
                 .map(view -> view.term().orElseThrow());
     }
 
-    String logTails() {
+    public String logTails() {
         var tails = new StringBuilder();
         running.forEach(instance -> tails.append(instance.logTail(15)).append("\n--\n"));
         return tails.toString();

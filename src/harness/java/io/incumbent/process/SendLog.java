@@ -7,25 +7,25 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The responses that senders received for one signal, across all attempts. */
-final class SendLog {
+public final class SendLog {
 
     /** The signal IDs that the responses contained. */
-    final Set<String> ids = ConcurrentHashMap.newKeySet();
+    public final Set<String> ids = ConcurrentHashMap.newKeySet();
 
-    final AtomicInteger accepted = new AtomicInteger();
-    final AtomicInteger duplicates = new AtomicInteger();
-    final AtomicInteger rejected = new AtomicInteger();
+    public final AtomicInteger accepted = new AtomicInteger();
+    public final AtomicInteger duplicates = new AtomicInteger();
+    public final AtomicInteger rejected = new AtomicInteger();
     /** The number of requests with an unknown outcome, because they got an error or no response. */
-    final AtomicInteger unknown = new AtomicInteger();
+    public final AtomicInteger unknown = new AtomicInteger();
 
     private volatile long firstSentAt = Long.MAX_VALUE;
     private volatile long firstConfirmedAt = Long.MAX_VALUE;
 
-    synchronized void recordSent(long now) {
+    public synchronized void recordSent(long now) {
         firstSentAt = Math.min(firstSentAt, now);
     }
 
-    synchronized void recordStored(String id, long now) {
+    public synchronized void recordStored(String id, long now) {
         ids.add(id);
         firstConfirmedAt = Math.min(firstConfirmedAt, now);
     }
@@ -45,7 +45,7 @@ final class SendLog {
         return firstConfirmedAt < other.firstSentAt;
     }
 
-    static Map<Integer, SendLog> empty() {
+    public static Map<Integer, SendLog> empty() {
         return new ConcurrentSkipListMap<>();
     }
 }

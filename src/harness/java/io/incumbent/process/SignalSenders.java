@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** Simulates webhook providers. Each signal is retried with the same idempotency key until a response is received. */
-final class SignalSenders {
+public final class SignalSenders {
 
     static final int THREADS = 32;
 
@@ -47,7 +47,7 @@ final class SignalSenders {
      * @param duration how long sending should take; it takes longer if no instance accepts signals for a while
      * @param sendToAnyInstance whether every instance accepts signals, rather than only the leader
      */
-    SignalSenders(
+    public SignalSenders(
             RestartingCluster cluster,
             List<PlannedSignal> signals,
             Duration duration,
@@ -61,7 +61,7 @@ final class SignalSenders {
     }
 
     /** Sends all signals, and returns when each has received a response. */
-    void send() {
+    public void send() {
         long start = System.nanoTime();
         // RestAssured would be too slow for this load.
         try (var http = HttpClient.newBuilder()
@@ -83,26 +83,26 @@ final class SignalSenders {
     }
 
     /** Registers a callback that runs on the sender's thread whenever a signal is accepted. */
-    void onAccepted(Runnable callback) {
+    public void onAccepted(Runnable callback) {
         acceptedCallback = callback;
     }
 
     /** Stops sending. */
-    void stop() {
+    public void stop() {
         stopped = true;
     }
 
     /** Returns the number of signals that are in flight or finished. */
-    int startedCount() {
+    public int startedCount() {
         return Math.min(nextIndex.get(), signals.size());
     }
 
-    Map<Integer, SendLog> sendLogs() {
+    public Map<Integer, SendLog> sendLogs() {
         return sendLogs;
     }
 
     /** Returns a description of each unexpected or missing response. */
-    List<String> errors() {
+    public List<String> errors() {
         return List.copyOf(errors);
     }
 

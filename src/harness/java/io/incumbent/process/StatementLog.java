@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Counts each application's statements in a PostgreSQL log whose lines start with the application name. */
-final class StatementLog {
+public final class StatementLog {
 
     private static final Pattern STATEMENT = Pattern.compile("^([^/\\s]*)/LOG: +(?:execute [^:]*|statement): (.*)");
 
@@ -16,7 +16,7 @@ final class StatementLog {
                     + "|SELECT (set_config|pg_advisory_unlock_all)|$)");
 
     /** The reason why a statement was sent. */
-    enum Purpose {
+    public enum Purpose {
         RENEWAL,
         /** The split-brain check and the store check, including the statements that set up that connection. */
         SPLIT_BRAIN_CHECK,
@@ -62,11 +62,11 @@ final class StatementLog {
 
     private final Path log;
 
-    StatementLog(Path log) {
+    public StatementLog(Path log) {
         this.log = log;
     }
 
-    long count(String application, Purpose purpose) {
+    public long count(String application, Purpose purpose) {
         try (var lines = Files.lines(log)) {
             return lines.map(STATEMENT::matcher)
                     .filter(matcher -> matcher.matches() && matcher.group(1).equals(application))

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * The delivery target for the chaos tests. It honors idempotency keys, but randomly responds slowly, fails, or drops
  * the connection, both before and after processing a request.
  */
-final class UnreliableTarget implements ReceivedRequests, AutoCloseable {
+public final class UnreliableTarget implements ReceivedRequests, AutoCloseable {
 
     /** The target rejects every Nth signal with a permanent error until {@link #recover} is called. */
     private static final int REJECTION_INTERVAL = 97;
@@ -34,25 +34,25 @@ final class UnreliableTarget implements ReceivedRequests, AutoCloseable {
     private final Set<Long> disconnectedRequests = ConcurrentHashMap.newKeySet();
     private volatile boolean down;
 
-    UnreliableTarget() {
+    public UnreliableTarget() {
         receiver.respondWith(this::respond);
     }
 
-    String url() {
+    public String url() {
         return receiver.url().toString();
     }
 
-    static boolean isPermanentlyRejected(int number) {
+    public static boolean isPermanentlyRejected(int number) {
         return number % REJECTION_INTERVAL == 5;
     }
 
     /** Disables fault injection, so that all subsequent requests succeed unless the target is down. */
-    void recover() {
+    public void recover() {
         recovered = true;
     }
 
     /** Sets whether the target is down, in which case it drops every connection without examining the request. */
-    void setDown(boolean down) {
+    public void setDown(boolean down) {
         this.down = down;
     }
 
@@ -78,7 +78,7 @@ final class UnreliableTarget implements ReceivedRequests, AutoCloseable {
     }
 
     /** Returns the idempotency keys of the signals that took effect. */
-    Set<String> processed() {
+    public Set<String> processed() {
         return receiver.processed().keySet();
     }
 

@@ -19,21 +19,21 @@ import java.util.List;
 import java.util.Map;
 
 /** A group of processes with stores of its own, which a test operates through the HTTP API. */
-final class OperatedGroup implements AutoCloseable {
+public final class OperatedGroup implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Incumbent does not connect as a superuser, so that privileges apply to it. */
     private static final String ROLE = "application";
 
     private static final String TOKEN = "token-of-an-operator";
 
-    final PostgresServer postgres = PostgresServer.start();
-    final RedisServer redis = RedisServer.start();
-    final InstanceCluster cluster;
+    public final PostgresServer postgres = PostgresServer.start();
+    public final RedisServer redis = RedisServer.start();
+    public final InstanceCluster cluster;
     private final String database = postgres.url(ROLE);
 
-    OperatedGroup(Path directory, String leaseStore, Map<String, String> settings) throws IOException {
+    public OperatedGroup(Path directory, String leaseStore, Map<String, String> settings) throws IOException {
         PostgresServer.execute(
                 postgres.url(), "CREATE ROLE application LOGIN", "CREATE DATABASE application OWNER application");
         var tokens = Files.writeString(directory.resolve("operators"), TOKEN);
@@ -46,21 +46,21 @@ final class OperatedGroup implements AutoCloseable {
     }
 
     /** Runs statements as the superuser. */
-    void execute(String... statements) {
+    public void execute(String... statements) {
         PostgresServer.execute(database, statements);
     }
 
-    List<String> rows(String query) {
+    public List<String> rows(String query) {
         return LeadershipStoreFixture.rows(database, query);
     }
 
     /** Returns why each verified term ended, or "null" for the current one. */
-    List<String> endReasons() {
+    public List<String> endReasons() {
         return rows("SELECT lost_reason FROM leadership_history"
                 + " WHERE lost_reason IS DISTINCT FROM 'unverified' ORDER BY term");
     }
 
-    Response post(InstanceProcess instance, String path, Map<String, Object> body) {
+    public Response post(InstanceProcess instance, String path, Map<String, Object> body) {
         return given(at(instance.httpPort()))
                 .auth()
                 .oauth2(TOKEN)
@@ -69,11 +69,11 @@ final class OperatedGroup implements AutoCloseable {
                 .post(path);
     }
 
-    Response stepDown(InstanceProcess instance, int cooldownSeconds) {
+    public Response stepDown(InstanceProcess instance, int cooldownSeconds) {
         return post(instance, "/leadership/step-down", Map.of("forSeconds", cooldownSeconds));
     }
 
-    void awaitLeadership(InstanceProcess instance) {
+    public void awaitLeadership(InstanceProcess instance) {
         await("the instance is the leader")
                 .atMost(TIMEOUT)
                 .untilAsserted(
@@ -81,7 +81,7 @@ final class OperatedGroup implements AutoCloseable {
     }
 
     /** Waits until the instance could take over. */
-    void awaitStandby(InstanceProcess instance) {
+    public void awaitStandby(InstanceProcess instance) {
         await("the instance is a standby")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The store outages that the leader of a chaos test rides through. */
-enum OutageSettings {
+public enum OutageSettings {
     /** None, which is Incumbent's default. */
     STEP_DOWN,
     /** Only PostgreSQL outages, as the manual recommends. */
@@ -13,16 +13,16 @@ enum OutageSettings {
     RIDE_THROUGH;
 
     /** Returns the settings that were selected with {@code make chaos-run OUTAGE=...}, or else the test's default. */
-    static OutageSettings selectedOr(OutageSettings fallback) {
+    public static OutageSettings selectedOr(OutageSettings fallback) {
         var name = System.getProperty("incumbent.chaos.outage", fallback.name());
         return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
-    boolean ridesThroughPostgres() {
+    public boolean ridesThroughPostgres() {
         return this != STEP_DOWN;
     }
 
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return switch (this) {
             case STEP_DOWN -> Map.of();
             case RECOMMENDED -> Map.of("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through");
@@ -30,7 +30,7 @@ enum OutageSettings {
         };
     }
 
-    Map<String, String> addTo(Map<String, String> environment) {
+    public Map<String, String> addTo(Map<String, String> environment) {
         return InstanceCluster.withOverrides(environment, environment());
     }
 }

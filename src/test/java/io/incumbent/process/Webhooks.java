@@ -11,16 +11,17 @@ import java.time.Duration;
 import java.util.Map;
 
 /** Sends webhooks that an instance must store. */
-final class Webhooks {
+public final class Webhooks {
 
     private Webhooks() {}
 
-    static ValidatableResponse send(InstanceProcess instance, String key, String body) {
+    public static ValidatableResponse send(InstanceProcess instance, String key, String body) {
         return send(instance, key, body, Map.of());
     }
 
     /** Sends a webhook and asserts that it is stored. */
-    static ValidatableResponse send(InstanceProcess instance, String key, String body, Map<String, String> headers) {
+    public static ValidatableResponse send(
+            InstanceProcess instance, String key, String body, Map<String, String> headers) {
         return post(
                         given(at(instance.httpPort()))
                                 .header("Idempotency-Key", key)
@@ -38,7 +39,7 @@ final class Webhooks {
      * configurable and a busy machine can exceed it, so this one response is retried. Any other error, such as a
      * rejection by an instance that is not the leader, is returned.
      */
-    static Response post(RequestSpecification request, String path) {
+    public static Response post(RequestSpecification request, String path) {
         return await("the write completes in time")
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()

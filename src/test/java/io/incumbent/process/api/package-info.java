@@ -1,0 +1,2 @@
+/** Process tests for the HTTP API. */
+package io.incumbent.process.api;

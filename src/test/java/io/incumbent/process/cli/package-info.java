@@ -1,0 +1,2 @@
+/** Process tests for the commands and the settings that they read. */
+package io.incumbent.process.cli;

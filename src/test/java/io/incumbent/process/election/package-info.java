@@ -1,0 +1,2 @@
+/** Process tests for elections, handovers and failovers. */
+package io.incumbent.process.election;

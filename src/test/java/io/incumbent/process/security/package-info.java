@@ -1,0 +1,2 @@
+/** Process tests for TLS, authentication and the handling of secrets. */
+package io.incumbent.process.security;

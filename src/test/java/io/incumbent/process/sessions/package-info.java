@@ -1,0 +1,2 @@
+/** Process tests for sessions and the client of each language. */
+package io.incumbent.process.sessions;

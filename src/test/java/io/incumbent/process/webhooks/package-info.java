@@ -1,0 +1,2 @@
+/** Process tests for accepting, storing and delivering webhooks. */
+package io.incumbent.process.webhooks;
