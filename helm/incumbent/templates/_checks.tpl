@@ -4,7 +4,6 @@
 {{- if eq (toString .Values.enabled) "false" -}}
 {{- fail (printf "enabled is false, but only a parent chart can disable this chart. Add 'condition: %s.enabled' to the dependency in its Chart.yaml." .Chart.Name) -}}
 {{- end -}}
-{{- include "incumbent.checkAliases" . -}}
 {{- include "incumbent.checkIdentity" . -}}
 {{- include "incumbent.checkSecrets" . -}}
 {{- include "incumbent.checkStores" . -}}
@@ -19,9 +18,6 @@
 {{- end -}}
 
 {{- define "incumbent.checkIdentity" -}}
-{{- if hasKey .Values.incumbent.election "instance-id" -}}
-{{- fail "incumbent.election.instance-id must not be set, because each process generates its own ID. Set incumbent.instance.name to choose the ID prefix; it defaults to the pod name." -}}
-{{- end -}}
 {{- if hasKey .Values.incumbent.election "hostname" -}}
 {{- fail "incumbent.election.hostname must not be set, because all pods would share it. Each instance uses its pod name." -}}
 {{- end -}}
@@ -189,8 +185,8 @@
     (omit .Values "extraEnv" | dict "Release" .Release "Chart" .Chart "Values" | include "incumbent.env") -1 -}}
 {{- $seen := list -}}
 {{- range .Values.extraEnv -}}
-{{- if has .name (list "INCUMBENT_ELECTION_INSTANCE_ID" "INCUMBENT_ELECTION_HOSTNAME") -}}
-{{- fail (printf "extraEnv sets %s, but each process generates its own ID and uses its pod name. Set incumbent.instance.name to choose the ID prefix." .name) -}}
+{{- if eq .name "INCUMBENT_ELECTION_HOSTNAME" -}}
+{{- fail "extraEnv sets INCUMBENT_ELECTION_HOSTNAME, but all pods would share it. Each instance uses its pod name." -}}
 {{- end -}}
 {{- if eq .name "INCUMBENT_ELECTION_LEASE_STORE" -}}
 {{- fail "extraEnv sets INCUMBENT_ELECTION_LEASE_STORE, but the lease store also determines which resources the chart creates. Set leaseStore instead." -}}

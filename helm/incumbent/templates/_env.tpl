@@ -66,7 +66,6 @@
 {{- $variables := dict "databaseUrl" "INCUMBENT_DATABASE_URL"
     "databaseUsername" "INCUMBENT_DATABASE_USERNAME" "databasePassword" "INCUMBENT_DATABASE_PASSWORD"
     "redisHosts" "INCUMBENT_REDIS_HOSTS" "redisPassword" "QUARKUS_REDIS_PASSWORD" -}}
-{{- /* The default is not passed, because older images reject a variable that they do not know. */ -}}
 {{- if not (include "incumbent.usesRedis" .) }}
 {{- $variables = omit $variables "redisHosts" "redisPassword" }}
 {{- include "incumbent.keyVariable" (list "incumbent.election.lease-store" "postgresql") }}
@@ -130,7 +129,7 @@
 {{- include "incumbent.portEnv" . }}
 {{- include "incumbent.routingEnv" . }}
 {{- include "incumbent.keyEnv" . }}
-{{- include "incumbent.renamedDefaultsEnv" . }}
+{{- include "incumbent.defaultsEnv" . }}
 {{- if not (dig "instance" "runtime-directory" "" .Values.incumbent) }}
 {{- include "incumbent.keyVariable" (list "incumbent.instance.runtime-directory" "/run/incumbent") }}
 {{- end }}

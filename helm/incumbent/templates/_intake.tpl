@@ -44,7 +44,7 @@
 
 {{- /* Returns the paths on which a standby stores webhooks, as a JSON array. */ -}}
 {{- define "incumbent.intakePaths" -}}
-{{- $policy := include "incumbent.renamedSettingOrDefault" (list . "signals.standby-policy") -}}
+{{- $policy := include "incumbent.settingOrDefault" (list . "signals.standby-policy") -}}
 {{- $paths := ternary (list "/signals") list (eq $policy "store") -}}
 {{- range $name, $settings := include "incumbent.sources" . | fromJson -}}
 {{- $retries := include "incumbent.sourceRetries" (list $ $settings) -}}

@@ -44,8 +44,7 @@
 {{- if include "incumbent.migrateHas" (list . "databaseUrl") }}
 {{- include "incumbent.migrateSecretVariable" (list . "databaseUrl" "INCUMBENT_SCHEMA_DIRECT_URL") }}
 {{- else if include "incumbent.migrateHas" (list . "databaseUsername") }}
-{{- /* Older images ignore an unknown setting in this form, but would reject it in uppercase. */}}
-- name: incumbent.database.ignore-url-credentials
+- name: INCUMBENT_DATABASE_IGNORE_URL_CREDENTIALS
   value: "true"
 {{- end }}
 {{- end -}}

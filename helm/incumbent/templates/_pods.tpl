@@ -199,10 +199,10 @@ annotations:
      The last 15 s cover releasing the lease and the term, finishing requests and exiting. */ -}}
 {{- define "incumbent.minGrace" -}}
 {{- $stepDownDelay := include "incumbent.seconds"
-    (include "incumbent.renamedSettingOrDefault" (list . "shutdown.step-down-delay")) | int -}}
+    (include "incumbent.settingOrDefault" (list . "shutdown.step-down-delay")) | int -}}
 {{- $successor := include "incumbent.successorSeconds" . | int -}}
 {{- $drainDelay := include "incumbent.seconds"
-    (include "incumbent.renamedSettingOrDefault" (list . "shutdown.drain-delay")) | int -}}
+    (include "incumbent.settingOrDefault" (list . "shutdown.drain-delay")) | int -}}
 {{- $deliveries := include "incumbent.seconds" (index .Values.incumbent.dispatch "drain-timeout") | int -}}
 {{- $fenced := include "incumbent.seconds" (index .Values.incumbent.election "drain-timeout") | int -}}
 {{- $work := include "incumbent.sessionStopSeconds" . | int -}}

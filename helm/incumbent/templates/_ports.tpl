@@ -1,10 +1,8 @@
 {{- /* The ports of Incumbent, its proxy and the application. */ -}}
 
-{{- /* Takes a list: the root context and "http" or "management". The defaults are repeated here, because
-     `helm upgrade --reuse-values` does not add new values. */ -}}
+{{- /* Takes a list: the root context and "http" or "management". */ -}}
 {{- define "incumbent.port" -}}
-{{- $defaults := dict "http" 8080 "management" 9000 -}}
-{{- get (default dict (index . 0).Values.ports) (index . 1) | default (get $defaults (index . 1)) | int -}}
+{{- get (index . 0).Values.ports (index . 1) | int -}}
 {{- end -}}
 
 {{- /* The name of a container port, at most 15 characters long. Takes the same list as incumbent.port. In an
@@ -93,7 +91,7 @@
 {{- define "incumbent.trafficPorts" -}}
 {{- $ports := dict -}}
 {{- with include "incumbent.proxyPort" . -}}
-{{- $_ := set $ports (printf "%s/TCP" .) (dict "name" (default "incumbent-proxy" ($.Values.ports).proxyName)
+{{- $_ := set $ports (printf "%s/TCP" .) (dict "name" (default "incumbent-proxy" $.Values.ports.proxyName)
     "containerPort" (int .) "protocol" "TCP") -}}
 {{- end -}}
 {{- range include "incumbent.applicationPorts" . | fromJsonArray -}}
@@ -119,7 +117,7 @@
      and the containers that run next to Incumbent. */ -}}
 {{- define "incumbent.movePortNameToProxy" -}}
 {{- $root := index . 0 -}}
-{{- $name := default "" ($root.Values.ports).proxyName -}}
+{{- $name := default "" $root.Values.ports.proxyName -}}
 {{- $automatic := and (include "incumbent.runContainer" $root) (not (include "incumbent.proxiedPortName" $root)) -}}
 {{- range $container := index . 1 -}}
 {{- range $port := .ports -}}
@@ -145,7 +143,7 @@
 {{- fail (printf "The proxy's port is named '%s', like another of Incumbent's ports. Set ports.proxyName to another name." $name) -}}
 {{- end -}}
 {{- end -}}
-{{- $_ := set $root.Values "ports" (set (default dict $root.Values.ports) "proxyName" $name) -}}
+{{- $_ := set $root.Values "ports" (set $root.Values.ports "proxyName" $name) -}}
 {{- end -}}
 
 {{- define "incumbent.checkProxy" -}}
@@ -165,10 +163,10 @@
 {{- if and $target (not (regexMatch "^http://[^/?#@]+/?$" $target)) -}}
 {{- fail "incumbent.proxy.target must be an http:// URL with only a host and a port, such as http://[$(INCUMBENT_POD_IP)]:3000." -}}
 {{- end -}}
-{{- if and (.Values.ports).proxyName (not $port) -}}
+{{- if and .Values.ports.proxyName (not $port) -}}
 {{- fail "ports.proxyName is set without the proxy. Remove it, or set incumbent.proxy.port and incumbent.proxy.target." -}}
 {{- end -}}
-{{- with and (.Values.ports).proxyName (include "incumbent.proxiedPortName" .) -}}
+{{- with and .Values.ports.proxyName (include "incumbent.proxiedPortName" .) -}}
 {{- fail (printf "ports.proxyName is set, but applicationService names the proxy's port '%s'. Remove ports.proxyName, and use that name in any Service of your own." .) -}}
 {{- end -}}
 {{- end -}}

@@ -1,8 +1,8 @@
 {{- /* Decides which parts of the release need Redis. Each condition returns "true" or an empty string. */ -}}
 
-{{- /* Whether the pods of this revision use Redis. After `helm upgrade --reuse-values`, leaseStore can be missing. */ -}}
+{{- /* Whether the pods of this revision use Redis. */ -}}
 {{- define "incumbent.usesRedis" -}}
-{{- if ne (default "redis" .Values.leaseStore) "postgresql" -}}true{{- end -}}
+{{- if ne .Values.leaseStore "postgresql" -}}true{{- end -}}
 {{- end -}}
 
 {{- /* Whether the release provides what a pod needs to use Redis, even if only pods of the previous revision do. */ -}}

@@ -4,25 +4,23 @@
 {{- define "incumbent.tlsEnv" -}}
 {{- include "incumbent.databaseTlsEnv" (list . (and .Values.stores.tls.database.certificateKey "database")) }}
 {{- with include "incumbent.redisTls" . | fromJson }}
-{{- if .certificateKey }}
-{{- if .caKey }}
+{{- if and .secret .caKey }}
 - name: INCUMBENT_REDIS_CA
   value: /etc/incumbent/tls/redis/ca.crt
 {{- end }}
+{{- if .certificateKey }}
 - name: INCUMBENT_REDIS_CERTIFICATE
   value: /etc/incumbent/tls/redis/tls.crt
 - name: INCUMBENT_REDIS_KEY
   value: /etc/incumbent/tls/redis/tls.key
 {{- end }}
 {{- end }}
-{{- include "incumbent.redisCaEnv" . }}
 {{- end -}}
 
 {{- /* The migration Job presents its own client certificate if it has one, and otherwise that of the instances. */ -}}
 {{- define "incumbent.migrateTlsEnv" -}}
 {{- $directory := and .Values.stores.tls.database.certificateKey "database" -}}
-{{- include "incumbent.databaseTlsEnv" (list . (ternary $directory "migrate" (empty (.Values.migrate.tls).secret))) }}
-{{- include "incumbent.redisCaEnv" . }}
+{{- include "incumbent.databaseTlsEnv" (list . (ternary $directory "migrate" (empty .Values.migrate.tls.secret))) }}
 {{- end -}}
 
 {{- /* Takes a list: the root context, and the directory of the client certificate, which is empty if there is none. */ -}}
@@ -44,17 +42,6 @@
 - name: {{ $prefix }}_SSLKEY
   value: /etc/incumbent/tls/{{ $directory }}/tls.key
 {{- end }}
-{{- end }}
-{{- end -}}
-
-{{- /* Without a client certificate, the chart uses the Quarkus settings, which older images also support. */ -}}
-{{- define "incumbent.redisCaEnv" -}}
-{{- $tls := include "incumbent.redisTls" . | fromJson -}}
-{{- if and $tls.secret (not $tls.certificateKey) }}
-- name: QUARKUS_REDIS_TLS_CONFIGURATION_NAME
-  value: redis
-- name: QUARKUS_TLS_REDIS_TRUST_STORE_PEM_CERTS
-  value: /etc/incumbent/tls/redis/ca.crt
 {{- end }}
 {{- end -}}
 
@@ -97,10 +84,8 @@
 {{- /* The migration Job gets no private key other than the one that it presents to PostgreSQL. */ -}}
 {{- define "incumbent.migrateTlsFiles" -}}
 {{- $database := .Values.stores.tls.database -}}
-{{- if (.Values.migrate.tls).secret -}}{{- $database = pick $database "secret" "caKey" -}}{{- end -}}
-{{- include "incumbent.tlsFiles" (dict "database" $database
-    "redis" (pick (include "incumbent.redisTls" . | fromJson) "secret" "caKey")
-    "migrate" (default dict .Values.migrate.tls)) -}}
+{{- if .Values.migrate.tls.secret -}}{{- $database = pick $database "secret" "caKey" -}}{{- end -}}
+{{- include "incumbent.tlsFiles" (dict "database" $database "migrate" .Values.migrate.tls) -}}
 {{- end -}}
 
 {{- /* Takes a list: the root context, the files and, for an instance, the volume that survives container restarts.

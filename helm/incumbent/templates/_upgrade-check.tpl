@@ -20,8 +20,8 @@
 {{- define "incumbent.upgradeCheckObjects" -}}
 {{- $root := index . 0 }}
 {{- $name := printf "%s-upgrade-check" (include "incumbent.fullname" $root) }}
-{{- $stable := int (default 30 ($root.Values.upgradeCheck).stableSeconds) }}
-{{- $timeout := int (default 240 ($root.Values.upgradeCheck).timeoutSeconds) }}
+{{- $stable := int $root.Values.upgradeCheck.stableSeconds }}
+{{- $timeout := int $root.Values.upgradeCheck.timeoutSeconds }}
 {{- if or (lt $stable 1) (ge $stable $timeout) (gt $timeout 3600) }}
 {{- fail (printf "upgradeCheck.stableSeconds is %d and upgradeCheck.timeoutSeconds is %d. Both must be from 1 to 3600, and the timeout must be longer, because it also covers the rollout." $stable $timeout) }}
 {{- end }}

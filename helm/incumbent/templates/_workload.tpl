@@ -3,7 +3,7 @@
 {{- /* Returns a non-empty string if the instances run in the workload of a parent chart. By default, they do if
      run.container names a container that only the parent chart can have. */ -}}
 {{- define "incumbent.embedded" -}}
-{{- if kindIs "bool" (.Values.deployment).enabled -}}
+{{- if kindIs "bool" .Values.deployment.enabled -}}
 {{- if not .Values.deployment.enabled }}yes{{ end -}}
 {{- else if and (include "incumbent.runContainer" .) (not .Chart.IsRoot) -}}
 {{- $names := list -}}

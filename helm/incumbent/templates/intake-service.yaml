@@ -1,4 +1,4 @@
-{{- if or (eq (include "incumbent.renamedSetting" (list . "signals.standby-policy")) "store")
+{{- if or (eq (include "incumbent.setting" (list . "signals.standby-policy")) "store")
     (include "incumbent.sources" . | fromJson) }}
 # Accepts webhooks even while there is no leader. Any instance stores webhooks from providers that do not retry, and
 # with standby-policy=store it stores all webhooks.

@@ -172,17 +172,6 @@ class ChartApplicationTest {
                 .isEqualTo(Map.of("maxSurge", "0", "maxUnavailable", "1"));
     }
 
-    /** {@code helm upgrade --reuse-values} omits the values that the installed chart did not have. */
-    @Test
-    void rendersWithValuesOfOlderChart() throws Exception {
-        var stores = "stores.existingSecret=stores";
-        var missing = "enabled=null,deployment=null,ports=null,applicationService=null,upgradeCheck=null,strategy=null"
-                + ",run=null,containerOrder=null";
-
-        assertThat(HelmChart.render(List.of("--set", stores, "--set", missing)))
-                .isEqualTo(HelmChart.render(List.of("--set", stores)));
-    }
-
     @Test
     void notesWarnAboutPortNameCollision(@TempDir Path directory) throws Exception {
         assertThat(HelmChart.notes(directory, arguments("applicationContainers[0].ports[0].name=http")))

@@ -8,7 +8,6 @@ import io.incumbent.documentation.Setting;
 import io.incumbent.documentation.Settings;
 import io.incumbent.monitoring.AlertRules;
 import io.incumbent.monitoring.Dashboard;
-import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.webhook.intake.source.ProviderTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,17 +70,12 @@ final class ChartDocuments {
     private static Map<String, String> descriptions(List<Setting> settings) throws IOException {
         var descriptions = new TreeMap<String, String>();
         settings.forEach(setting -> descriptions.put(setting.key(), description(setting)));
-        RenamedKeys.CURRENT_NAMES.forEach(
-                (former, current) -> descriptions.put(former, "Former name of `" + current + "`."));
         ChartValues.read().forEach(value -> descriptions.put(value.path(), value.comment()));
         descriptions.values().removeIf(String::isEmpty);
         return descriptions;
     }
 
     private static String description(Setting setting) {
-        if (setting.isObsolete()) {
-            return "Accepted for compatibility, but has no effect.";
-        }
         return setting.description()
                 + setting.defaultValue().map(" Default: `%s`."::formatted).orElse("");
     }

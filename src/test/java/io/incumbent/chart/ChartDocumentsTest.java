@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.incumbent.documentation.ConfigurationKeys;
-import io.incumbent.platform.config.RenamedKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +58,6 @@ class ChartDocumentsTest {
                 .filter(value -> !value.isSection())
                 .map(ChartValues.Value::path)
                 .forEach(expected::add);
-        expected.addAll(RenamedKeys.CURRENT_NAMES.keySet());
         expected.add("global"); // Helm passes this value to every subchart.
 
         assertThat(ChartDocuments.leafPaths("", schema))

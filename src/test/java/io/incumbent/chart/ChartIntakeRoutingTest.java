@@ -79,7 +79,7 @@ class ChartIntakeRoutingTest {
     @Test
     void routesAllSourcesUnderStorePolicy() throws Exception {
         assertIntakePaths(
-                "incumbent: {signals: {follower-policy: store}, sources: {stripe: {scheme: stripe}}}",
+                "incumbent: {signals: {standby-policy: store}, sources: {stripe: {scheme: stripe}}}",
                 "/signals",
                 "/signals/stripe");
     }

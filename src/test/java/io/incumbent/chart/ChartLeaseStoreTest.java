@@ -27,13 +27,9 @@ class ChartLeaseStoreTest {
         return HelmChart.render(List.of("--set", values));
     }
 
-    /** Older images reject the variable, and {@code helm upgrade --reuse-values} leaves the value unset. */
-    @ParameterizedTest
-    @ValueSource(strings = {"leaseStore=redis", "leaseStore=null,keepRedis=null"})
-    void usesRedisByDefaultWithoutPassingTheSetting(String values) throws Exception {
-        assertThat(environment(render("stores.existingSecret=stores," + values)
-                        .instance()
-                        .container()))
+    @Test
+    void usesRedisByDefault() throws Exception {
+        assertThat(environment(render("stores.existingSecret=stores").instance().container()))
                 .containsKey("INCUMBENT_REDIS_HOSTS")
                 .doesNotContainKey(VARIABLE);
     }

@@ -79,12 +79,12 @@ class ChartMigrationTest {
     void sharesElectionTimingsWithInstances() throws Exception {
         var job = jobEnvironment(
                 "incumbent.election.ttl=3s,incumbent.election.margin=600ms",
-                "incumbent.election.heartbeat=500ms,incumbent.election.call-timeout=400ms");
+                "incumbent.election.renew-interval=500ms,incumbent.election.call-timeout=400ms");
 
         assertThat(job)
                 .containsEntry("INCUMBENT_ELECTION_TTL", "3s")
                 .containsEntry("INCUMBENT_ELECTION_MARGIN", "600ms")
-                .containsEntry("INCUMBENT_ELECTION_HEARTBEAT", "500ms")
+                .containsEntry("INCUMBENT_ELECTION_RENEW_INTERVAL", "500ms")
                 .containsEntry("INCUMBENT_ELECTION_CALL_TIMEOUT", "400ms");
     }
 

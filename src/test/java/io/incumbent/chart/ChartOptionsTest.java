@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the effect of individual chart values. */
 @NeedsServers
@@ -66,7 +68,7 @@ class ChartOptionsTest {
 
     @Test
     void standbyPolicyDefaultsToRetry() throws Exception {
-        assertThat(renderEnvironment()).containsEntry("INCUMBENT_SIGNALS_FOLLOWER_POLICY", "retry");
+        assertThat(renderEnvironment()).containsEntry("INCUMBENT_SIGNALS_STANDBY_POLICY", "retry");
     }
 
     @Test
@@ -291,12 +293,33 @@ class ChartOptionsTest {
                     .filteredOn(name -> name.endsWith("_SSLROOTCERT"))
                     .hasSize(4);
             assertThat(pod.container().path("volumeMounts").findValuesAsText("mountPath"))
-                    .contains("/etc/incumbent/tls/database", "/etc/incumbent/tls/redis");
+                    .contains("/etc/incumbent/tls/database");
             assertThat(pod.spec().path("volumes").findValuesAsText("secretName"))
-                    .contains("postgresql-ca", "redis-ca");
+                    .contains("postgresql-ca");
         }
+        assertThat(environment(manifests.instance().container()))
+                .containsEntry("INCUMBENT_REDIS_CA", "/etc/incumbent/tls/redis/ca.crt");
+        assertThat(manifests.instance().spec().path("volumes").findValuesAsText("secretName"))
+                .contains("redis-ca");
+        // The Job has no rediss:// address, without which Incumbent rejects a CA.
+        assertThat(environment(migrate.container())).doesNotContainKey("INCUMBENT_REDIS_CA");
         assertThat(migrate.spec().path("volumes").findValuesAsText("secretName"))
                 .doesNotContain("target");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "drain-delay, INCUMBENT_SHUTDOWN_DRAIN_DELAY, 3s, 102",
+        "step-down-delay, INCUMBENT_SHUTDOWN_STEP_DOWN_DELAY, 0s, 98"
+    })
+    void shutdownDelayExtendsGracePeriod(String name, String variable, String defaultValue, int gracePeriod)
+            throws Exception {
+        var values = "stores.existingSecret=stores,incumbent.shutdown." + name + "=10s";
+        var pod = HelmChart.render(List.of("--set", values)).instance();
+
+        assertThat(renderEnvironment()).containsEntry(variable, defaultValue);
+        assertThat(environment(pod.container())).containsEntry(variable, "10s");
+        assertThat(pod.spec().path("terminationGracePeriodSeconds").asInt()).isEqualTo(gracePeriod);
     }
 
     @Test
@@ -313,8 +336,7 @@ class ChartOptionsTest {
                     .hasSize(8);
         }
         assertThat(environment(manifests.instance().container()))
-                .containsKeys("INCUMBENT_REDIS_CA", "INCUMBENT_REDIS_CERTIFICATE", "INCUMBENT_REDIS_KEY")
-                .doesNotContainKey("QUARKUS_REDIS_TLS_CONFIGURATION_NAME");
+                .containsKeys("INCUMBENT_REDIS_CA", "INCUMBENT_REDIS_CERTIFICATE", "INCUMBENT_REDIS_KEY");
         assertThat(manifests.instance().container().toString()).contains("/etc/incumbent/tls/database/tls.key");
         assertThat(migrate.container().toString()).contains("/etc/incumbent/tls/migrate/tls.key");
         assertThat(migrate.spec().path("volumes").findValuesAsText("secretName"))

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.incumbent.documentation.ConfigurationKeys;
-import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.stores.NeedsServers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -147,8 +146,7 @@ class ChartTemplateTest {
     @ParameterizedTest
     @MethodSource("values")
     void podEnvironmentUsesKnownKeysAndSecretReferences(Path values) throws Exception {
-        var known = Stream.concat(
-                        ConfigurationKeys.withDefaults().keySet().stream(), RenamedKeys.CURRENT_NAMES.keySet().stream())
+        var known = ConfigurationKeys.withDefaults().keySet().stream()
                 .map(key -> key.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT))
                 .collect(Collectors.toSet());
         for (var pod : HelmChart.render(values).pods()) {
@@ -157,7 +155,7 @@ class ChartTemplateTest {
                     .as(pod.owner())
                     .filteredOn(name -> name.startsWith("INCUMBENT_") && !name.equals("INCUMBENT_POD_IP"))
                     .isSubsetOf(known)
-                    .doesNotContain("INCUMBENT_ELECTION_INSTANCE_ID", "INCUMBENT_ELECTION_HOSTNAME");
+                    .doesNotContain("INCUMBENT_ELECTION_HOSTNAME");
             for (var variable : pod.container().path("env")) {
                 assertThat(variable.at("/valueFrom/secretKeyRef").isObject())
                         .as(pod.owner() + " " + variable.path("name").asText())

@@ -40,7 +40,8 @@ class ChartValidationTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            incumbent.election.instance-id=a | Set incumbent.instance.name
+            incumbent.shutdown.answer-on=1s | answer-on
+            incumbent.ledger.timeout=1s | ledger
             incumbent.election.hostname=a | all pods would share it
             incumbent.kubernetes.service=a | fills in these settings for each pod
             incumbent.election.group=a b | Use only letters, digits, dots, hyphens and underscores
@@ -48,7 +49,8 @@ class ChartValidationTest {
             incumbent.redis.hosts=x | Use a Secret, or stores.redisHosts for evaluation
             incumbent.signals.secrets=x | Use a Secret, or credentials.signalsSecrets for evaluation
             incumbent.delivery.secrets=x | Use a Secret, or credentials.deliverySecrets for evaluation
-            extraEnv[0].name=INCUMBENT_ELECTION_INSTANCE_ID | each process generates its own ID
+            extraEnv[0].name=INCUMBENT_ELECTION_HOSTNAME | all pods would share it
+            extraEnv[0].name=INCUMBENT_SHUTDOWN_DRAIN_DELAY | already set. Remove the duplicate
             extraEnv[0].name=INCUMBENT_REDIS_HOSTS | already set. Remove the duplicate
             extraEnv[0].name=JAVA_TOOL_OPTIONS | already set. Remove the duplicate
             extraEnv[0].name=QUARKUS_HTTP_PORT | Set ports.http or ports.management instead

@@ -3,7 +3,6 @@ package io.incumbent.chart;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.documentation.Setting;
-import io.incumbent.platform.config.RenamedKeys;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +23,7 @@ final class SettingsSchema {
 
     /** Adds entries for new keys, adds new enum constants, and removes the entries of keys that no longer exist. */
     static void update(ObjectNode schema, List<Setting> settings) {
-        var keys = new HashSet<>(RenamedKeys.CURRENT_NAMES.keySet());
+        var keys = new HashSet<String>();
         for (var setting : settings) {
             keys.add(setting.key());
             updateType(findOrCreate(schema, setting.key()), setting.type());
