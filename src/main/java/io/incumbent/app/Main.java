@@ -16,7 +16,6 @@ import io.incumbent.app.startup.StartupErrorMessage;
 import io.incumbent.app.startup.StartupSettings;
 import io.incumbent.cli.Action;
 import io.incumbent.cli.Commands;
-import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.ConsoleOutput;
@@ -143,7 +142,7 @@ public final class Main {
     }
 
     private static <T> void queryDatabase(Class<T> bean, ToIntFunction<? super T> command) {
-        RenamedKeys.override("incumbent.query.timeout", "10s"); // The first query of a new process is slow.
+        System.setProperty("incumbent.query.timeout", "10s"); // The first query of a new process is slow.
         Launcher.runCommand(RunMode.STATUS, bean, command, Main::exit);
     }
 

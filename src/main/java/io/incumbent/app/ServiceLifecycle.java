@@ -10,7 +10,6 @@ import io.incumbent.election.routing.Routing;
 import io.incumbent.election.wiring.Coordinator;
 import io.incumbent.election.wiring.SessionService;
 import io.incumbent.metrics.Sampler;
-import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
@@ -43,7 +42,6 @@ import jakarta.interceptor.Interceptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
@@ -150,11 +148,6 @@ class ServiceLifecycle {
         }
         if (managementEnabled) {
             tls.loadForManagement();
-        }
-        var obsolete = ConfigKeys.obsoleteKeysInUse(ConfigProvider.getConfig());
-        if (!obsolete.isEmpty()) {
-            LOG.warn(LogMessage.of("some settings have no effect and should be removed")
-                    .with("keys", String.join(",", obsolete)));
         }
         if (runMode.joinsElection()) {
             proxy.start(work);

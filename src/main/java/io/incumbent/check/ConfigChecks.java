@@ -2,6 +2,7 @@ package io.incumbent.check;
 
 import io.incumbent.check.Result.Status;
 import io.incumbent.platform.config.file.ConfigFiles;
+import io.incumbent.platform.config.file.ConfigOption;
 import io.quarkus.runtime.ImageMode;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.util.ArrayList;
@@ -46,8 +47,9 @@ public final class ConfigChecks {
     /** Loads the configuration files, and reports the lines that would be ignored or misread. */
     public static List<Result> files(Supplier<ConfigFiles> files) {
         try {
-            return okOrWarnings(
-                    FILES, "No setting is ignored or misread.", files.get().check());
+            var warnings = new ArrayList<>(files.get().check());
+            warnings.addAll(ConfigOption.systemdWarnings());
+            return okOrWarnings(FILES, "No setting is ignored or misread.", warnings);
         } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {
             return List.of(Result.ofError(FILES, e, DEFAULT_FIX));
         }

@@ -35,7 +35,8 @@ final class LocalChecks {
     static Check routing(RoutingSettings settings) {
         var name = "routing";
         return new SingleCheck(name, Check.DEFAULT_TIMEOUT, () -> {
-            if (settings.mode() == Mode.READINESS) {
+            if (settings.mode() == Mode.READINESS
+                    && settings.config().workloadSelector().isEmpty()) {
                 return Result.skipped(name, "The instance does not use the Kubernetes API.");
             }
             try {

@@ -7,6 +7,7 @@ import io.incumbent.cli.http.Listener;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.tls.ServerTls;
+import io.incumbent.proxy.ProxyBeans;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * Checks whether an instance could listen on its ports. A port that cannot be used is only a warning, because
+ * Checks whether an instance could listen on its ports. A port that is in use is only a warning, because
  * {@code incumbent run} needs no port without {@code --http}.
  */
 @Singleton
@@ -37,11 +38,13 @@ public class PortChecks {
     private final Config config;
     private final InstanceIdentity identity;
     private final ServerTls tls;
+    private final ProxyBeans proxy;
 
     /** A port that an instance listens on. {@code server} is the prefix of the server's settings. */
     private record Endpoint(String name, String server, String key, int defaultPort, boolean tls) {}
 
-    PortChecks(Config config, InstanceIdentity identity, ServerTls tls) {
+    PortChecks(Config config, InstanceIdentity identity, ServerTls tls, ProxyBeans proxy) {
+        this.proxy = proxy;
         this.tls = tls;
         this.config = config;
         this.identity = identity;
@@ -67,7 +70,7 @@ public class PortChecks {
                     checks.add(checkOf(new Endpoint("port.https", HTTP, HTTP + ".ssl-port", 8443, /* tls= */ true)));
                 }
             } catch (ConfigurationException e) {
-                checks.add(invalidTls("port.https", e));
+                checks.add(invalid("port.https", e));
             }
         }
         if (enabledServers.contains(MANAGEMENT)) {
@@ -75,11 +78,16 @@ public class PortChecks {
                 boolean usesTls = tls.loadForManagement();
                 checks.add(checkOf(new Endpoint("port.management", MANAGEMENT, MANAGEMENT + ".port", 9000, usesTls)));
             } catch (ConfigurationException e) {
-                checks.add(invalidTls("port.management", e));
+                checks.add(invalid("port.management", e));
             }
         }
         if (setting(PROXY + ".port").isPresent()) {
-            checks.add(checkOf(new Endpoint("port.proxy", PROXY, PROXY + ".port", 0, /* tls= */ false)));
+            try {
+                proxy.validateFor(enabledServers);
+                checks.add(checkOf(new Endpoint("port.proxy", PROXY, PROXY + ".port", 0, /* tls= */ false)));
+            } catch (ConfigurationException e) {
+                checks.add(invalid("port.proxy", e));
+            }
         }
         return checks;
     }
@@ -88,21 +96,27 @@ public class PortChecks {
         return new SingleCheck(endpoint.name(), () -> tryBind(endpoint));
     }
 
-    private static Check invalidTls(String name, ConfigurationException error) {
+    private static Check invalid(String name, ConfigurationException error) {
         return new SingleCheck(
-                name, () -> Result.ofError(name, error, "Correct the setting; see docs/operations/security.md."));
+                name, () -> Result.ofError(name, error, "Correct the setting; see docs/reference/configuration.md."));
     }
 
     private Result tryBind(Endpoint endpoint) {
+        var host = setting(endpoint.server() + ".host").orElse("0.0.0.0");
+        try {
+            bind(host, 0);
+        } catch (IOException e) {
+            return Result.failed(
+                    endpoint.name(),
+                    "An instance cannot listen on %s (%s).".formatted(host, e.getMessage()),
+                    "Set " + endpoint.server() + ".host to an address of this host, or to 0.0.0.0.");
+        }
         int port = config.getOptionalValue(endpoint.key(), Integer.class).orElse(endpoint.defaultPort());
         if (port <= 0) {
             return Result.ok(endpoint.name(), "Any free port will be used.");
         }
-        var host = setting(endpoint.server() + ".host").orElse("0.0.0.0");
-        // The socket never listens, so it does not keep an instance that starts at this moment from binding the port.
-        try (var socket = new Socket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(host, port));
+        try {
+            bind(host, port);
             return Result.ok(endpoint.name(), "Port " + port + " is free.");
         } catch (IOException | IllegalArgumentException e) {
             if (endpoint.server().equals(PROXY)) { // Do not probe it, because the request would reach the application.
@@ -118,6 +132,14 @@ public class PortChecks {
                                     .formatted(host, port, e.getMessage()),
                             "Set %s to a free port, and check %s.host. `incumbent run` without --http needs no port."
                                     .formatted(endpoint.key(), endpoint.server())));
+        }
+    }
+
+    /** The socket never listens, so it does not keep an instance that starts at this moment from binding the port. */
+    private static void bind(String host, int port) throws IOException {
+        try (var socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(host, port));
         }
     }
 

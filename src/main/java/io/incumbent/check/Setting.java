@@ -50,8 +50,7 @@ public record Setting(String key, Optional<String> value, String origin, boolean
         var namedKeys = names.stream().flatMap(Setting::keysOfSameScheduleOrSource);
         return Stream.concat(fixedKeys, namedKeys)
                 .distinct()
-                .flatMap(key -> readWithElements(config, key, names).stream())
-                .filter(setting -> !ConfigKeys.OBSOLETE.contains(setting.key()) || !setting.isDefault());
+                .flatMap(key -> readWithElements(config, key, names).stream());
     }
 
     /** Config reports an environment variable under several names. The hyphenated one sorts first and is kept. */

@@ -31,9 +31,6 @@ record CommandTarget(Invocation invocation) {
     Action choose() {
         var clients = ApiClient.all(invocation);
         if (invocation.urls().isEmpty()) {
-            if (invocation.command().group != Command.Group.INSPECT) {
-                LocalInstance.requireNoIgnoredSelection();
-            }
             if (changesState() && LocalInstance.hasInstanceSettings()) {
                 requireGroupName();
             }

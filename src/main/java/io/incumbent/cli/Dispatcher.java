@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -55,10 +57,14 @@ final class Dispatcher {
             if (root.isVersionHelpRequested()) {
                 return print(CommandTree.version());
             }
-            var config = configFile(leaf).or(() -> configFile(root));
+            var files = configFiles(root);
             // `incumbent check` must not fail here for a missing file, because it reports that as a failed check.
             boolean isCheck = leaf.commandSpec().name().equals(Command.CHECK.commandName());
-            config.ifPresent(isCheck ? ConfigOption::setUnchecked : ConfigOption::set);
+            if (isCheck) {
+                ConfigOption.setUnchecked(files);
+            } else {
+                ConfigOption.set(files);
+            }
             group(root).ifPresent(name -> System.setProperty(LocalInstance.GROUP_KEY, name));
             return root.hasSubcommand() ? execute(invocation(root)) : withPort(root, new Action.Serve());
         } catch (ParameterException e) {
@@ -91,8 +97,11 @@ final class Dispatcher {
         return invocation;
     }
 
-    private static Optional<Path> configFile(ParseResult parsed) {
-        return Optional.ofNullable(parsed.matchedOptionValue(Options.CONFIG, (Path) null));
+    /** Returns the values of {@code --config}, from before and after the name of the command. */
+    private static List<Path> configFiles(ParseResult root) {
+        return Stream.iterate(root, Objects::nonNull, ParseResult::subcommand)
+                .flatMap(parsed -> parsed.matchedOptionValue(Options.CONFIG, List.<Path>of()).stream())
+                .toList();
     }
 
     /** Returns the value of {@code --group}, which can come before or after the name of the command. */

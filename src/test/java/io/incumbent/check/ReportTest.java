@@ -103,8 +103,8 @@ class ReportTest {
                 ConfigChecks.files(() -> new ConfigFiles(directory, Map.of())),
                 "config.files",
                 FAILED,
-                "UTF-16",
-                "UTF-8");
+                file + " (not UTF-8",
+                "Correct the setting");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.incumbent.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -94,7 +93,7 @@ class CommandsTest {
     @ParameterizedTest
     @CsvSource({"'', /leadership/pause", "/app, /app/leadership/pause", "/a%20b/, /a%20b/leadership/pause"})
     void sendsTokenOnlyToPathOfUrl(String prefix, String expectedPath, @TempDir Path directory) throws IOException {
-        var tokens = Files.writeString(directory.resolve("tokens"), "\uFEFFtoken-0123456789abcdef\r\n", UTF_16LE);
+        var tokens = Files.writeString(directory.resolve("tokens"), "\uFEFFtoken-0123456789abcdef\r\n");
         var requests = new CopyOnWriteArrayList<String>();
         var server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         server.createContext("/", exchange -> {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,22 @@ class ConfigOptionTest {
         assertThat(new ConfigFiles(directory, Map.of("INCUMBENT_ELECTION_GROUP", "variable"))
                         .setting("incumbent.election.group"))
                 .hasValue("variable");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--config A --config B", "--config A check --config B", "run --config A --config B true"})
+    void laterFileOverridesEarlierOne(String line) throws IOException {
+        var files = Map.of(
+                "A", write("a.env", "INCUMBENT_ELECTION_GROUP=first\nINCUMBENT_ELECTION_TTL=5s"),
+                "B", write("b.properties", "incumbent.election.group=second"));
+        TestCli.capture(Stream.of(line.split(" "))
+                .map(word -> files.getOrDefault(word, word))
+                .toArray(String[]::new));
+
+        var loaded = new ConfigFiles(directory, Map.of());
+        assertThat(loaded.check()).isEmpty();
+        assertThat(loaded.setting(LocalInstance.GROUP_KEY)).hasValue("second");
+        assertThat(loaded.setting("incumbent.election.ttl")).hasValue("5s");
     }
 
     @Test

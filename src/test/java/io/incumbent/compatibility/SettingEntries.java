@@ -1,12 +1,11 @@
 package io.incumbent.compatibility;
 
 import io.incumbent.documentation.ConfigurationKeys;
-import io.incumbent.platform.config.RenamedKeys;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Lists the configuration keys and their aliases, with their defaults. */
+/** Lists the configuration keys with their defaults. */
 final class SettingEntries {
 
     private SettingEntries() {}
@@ -15,7 +14,6 @@ final class SettingEntries {
         var entries = new TreeSet<String>();
         var defaults = ConfigurationKeys.withDefaults();
         defaults.forEach((key, value) -> entries.add(key + "=" + value));
-        RenamedKeys.CURRENT_NAMES.forEach((alias, key) -> entries.add(alias + "=" + defaults.get(key)));
         return entries;
     }
 }

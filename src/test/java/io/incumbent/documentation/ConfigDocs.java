@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,7 +19,7 @@ final class ConfigDocs {
 
     private static final String KEY_LIST_HEADER = """
             # Generated from the @ConfigMapping interfaces by `make config-docs`. Do not edit.
-            # Each line lists a configuration key and its tags, if any. ConfigKeys reads this file.
+            # Each line lists a configuration key and whether it is a duration. ConfigKeys reads this file.
             """;
 
     private static final Pattern ROW = Pattern.compile("\\| *`(incumbent\\.[^`]+)` *\\|.*");
@@ -36,19 +35,8 @@ final class ConfigDocs {
     static String generateKeyList(List<Setting> settings) {
         return settings.stream()
                 .sorted(Comparator.comparing(Setting::key))
-                .map(setting -> setting.key() + "=" + tags(setting) + "\n")
+                .map(setting -> setting.key() + "=" + (setting.isDuration() ? "duration" : "") + "\n")
                 .collect(Collectors.joining("", KEY_LIST_HEADER, ""));
-    }
-
-    private static String tags(Setting setting) {
-        var tags = new StringJoiner(",");
-        if (setting.isDuration()) {
-            tags.add("duration");
-        }
-        if (setting.isObsolete()) {
-            tags.add("obsolete");
-        }
-        return tags.toString();
     }
 
     /**
@@ -56,16 +44,14 @@ final class ConfigDocs {
      * topic rather than by interface. All other text is preserved.
      */
     static String generateReference(String page, List<Setting> settings) {
-        var documented =
-                settings.stream().filter(setting -> !setting.isObsolete()).toList();
         var lines = new ArrayList<>(page.lines().toList());
-        for (var setting : documented) {
+        for (var setting : settings) {
             findRow(lines, setting)
                     .ifPresentOrElse(
-                            index -> lines.set(index, row(setting)), () -> insertRow(lines, setting, documented));
+                            index -> lines.set(index, row(setting)), () -> insertRow(lines, setting, settings));
         }
 
-        var keys = documented.stream().map(Setting::key).collect(Collectors.toSet());
+        var keys = settings.stream().map(Setting::key).collect(Collectors.toSet());
         lines.removeIf(line -> keyOf(line).filter(key -> !keys.contains(key)).isPresent());
         return String.join("\n", lines) + "\n";
     }

@@ -2,7 +2,6 @@ package io.incumbent.documentation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.platform.config.RenamedKeys;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.function.Function;
@@ -26,7 +25,6 @@ class DocumentationTest {
 
     DocumentationTest() throws Exception {
         var keys = new HashSet<>(ConfigurationKeys.withDefaults().keySet());
-        keys.addAll(RenamedKeys.CURRENT_NAMES.keySet());
         check = new DocumentCheck(project, keys);
     }
 

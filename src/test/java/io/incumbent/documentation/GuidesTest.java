@@ -120,7 +120,9 @@ class GuidesTest {
     void webhooks() {
         install("webhooks.md", REPLICAS);
         hosts.run(guide.next("systemctl enable --now shop incumbent"), REPLICAS);
+        var check = guide.next("incumbent check");
         awaitOutput("incumbent status", "host-2");
+        await().untilAsserted(() -> assertThat(hosts.output(check, "host-1")).contains("failed: 0"));
         hosts.run(guide.next("systemctl restart nginx"), MONITOR);
         var response = hosts.output(guide.next("send-event event-1"), MONITOR);
         guide.awaitOutput(() -> response.replaceFirst(",\"term\":\\d+", "")); // Either instance may respond.

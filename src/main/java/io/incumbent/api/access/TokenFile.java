@@ -74,7 +74,7 @@ final class TokenFile {
         try {
             var version = Files.exists(file) ? readVersion() : DELETED;
             if (!version.equals(snapshot.version())) {
-                var lines = version.equals(DELETED) ? List.<TokenLine>of() : TokenLine.readAll(file);
+                var lines = version.equals(DELETED) ? List.<TokenLine>of() : readChangedFile();
                 snapshot = new Snapshot(version, BearerTokens.ignoringInvalid(lines));
                 int invalid = lines.size() - snapshot.tokens().count();
                 LOG.log(
@@ -94,6 +94,16 @@ final class TokenFile {
                         + TextFile.describe(e));
             }
             unreadable = true;
+        }
+    }
+
+    /** A file that cannot be decoded has no valid tokens, because the edit may have been meant to revoke one. */
+    private List<TokenLine> readChangedFile() throws IOException {
+        try {
+            return TokenLine.readAll(file);
+        } catch (TextFile.EncodingException e) {
+            LOG.warn("rejecting all tokens in " + e.getMessage());
+            return List.of();
         }
     }
 

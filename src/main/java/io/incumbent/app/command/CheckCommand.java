@@ -1,6 +1,5 @@
 package io.incumbent.app.command;
 
-import io.incumbent.app.startup.EnvironmentCheck;
 import io.incumbent.app.startup.Launcher;
 import io.incumbent.app.startup.StartupErrorMessage;
 import io.incumbent.check.Checklist;
@@ -12,6 +11,7 @@ import io.incumbent.check.Setting;
 import io.incumbent.check.StartupWarnings;
 import io.incumbent.cli.Action;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.platform.config.EnvironmentCheck;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.file.ConfigFiles;
 import io.quarkus.arc.Unremovable;
@@ -48,8 +48,7 @@ public class CheckCommand {
         // Read this now, because the launcher disables the servers for this process.
         var enabledServers = PortChecks.enabledServers(loadFiles().config());
         // The report is the only output. Opening a log file could also rotate the file of a running instance.
-        System.setProperty("quarkus.log.console.level", "OFF");
-        for (var handler : List.of("file", "syslog", "socket")) {
+        for (var handler : List.of("console", "file", "syslog", "socket")) {
             System.setProperty("quarkus.log." + handler + ".enabled", "false");
         }
         StartupWarnings.install();

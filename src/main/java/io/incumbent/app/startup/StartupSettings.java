@@ -1,15 +1,14 @@
 package io.incumbent.app.startup;
 
+import io.incumbent.platform.config.EnvironmentCheck;
+import io.incumbent.platform.config.Utf8Environment;
 import io.incumbent.platform.config.file.ConfigFiles;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.run.process.InheritedState;
 import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Selects and checks the settings before Quarkus starts. A failed check prints the error and exits. */
 public final class StartupSettings {
@@ -42,19 +41,15 @@ public final class StartupSettings {
      */
     public static void ignoreWorkingDirectory() {
         // A native binary resolves the working directory lazily. Resolve it now, before user.dir is changed.
-        var workingDirectory = Path.of("").toAbsolutePath();
+        var _ = Path.of("").toAbsolutePath();
         // Quarkus looks for .env and config/application.properties in user.dir, so make sure that it finds neither.
         System.setProperty("user.dir", ConfigFiles.NO_DIRECTORY);
-        runCheck(() -> {
-            var files = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
-            return Stream.concat(files.check().stream(), files.checkIgnoredDirectory(workingDirectory).stream())
-                    .toList();
-        });
+        checkConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY));
     }
 
     /** Checks the configuration files, including those in the working directory. */
     public static void checkConfigFiles() {
-        runCheck(() -> new ConfigFiles(Path.of(""), System.getenv()).check());
+        checkConfigFiles(Path.of(""));
     }
 
     /**
@@ -70,10 +65,10 @@ public final class StartupSettings {
         System.setProperty("quarkus.management.host-enabled", "false");
     }
 
-    /** Runs a check and prints its warnings. Exits if the check fails. */
-    private static void runCheck(Supplier<List<String>> check) {
+    /** Prints the warnings about the files, and exits if one is invalid. */
+    private static void checkConfigFiles(Path directory) {
         try {
-            check.get().forEach(ExitMessage::printWarning);
+            new ConfigFiles(directory, Utf8Environment.variables()).check().forEach(ExitMessage::printWarning);
         } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {
             if (LaunchMode.current() == LaunchMode.DEVELOPMENT) {
                 throw e; // Quarkus shows the error, and restarts when the file has been corrected.

@@ -6,7 +6,6 @@ import io.incumbent.cli.http.HttpResult;
 import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.cli.http.Listener;
 import io.incumbent.cli.syntax.ExitCode;
-import io.incumbent.platform.config.DataSourceUrl;
 import io.incumbent.platform.config.file.ConfigFiles;
 import io.incumbent.platform.config.file.ConfigOption;
 import io.incumbent.platform.database.schema.DatabaseLocation;
@@ -20,7 +19,6 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -104,11 +102,6 @@ public final class LocalInstance {
                 .matches(
                         instance.id(),
                         instance.leadership().path("databaseFingerprint").asText());
-    }
-
-    /** Fails if the group, database URL or schema is set only in a file that is not read, and so has no effect. */
-    public static void requireNoIgnoredSelection() {
-        configFiles().requireNotIgnored(List.of(GROUP_KEY, DataSourceUrl.MAIN_KEY, "incumbent.schema.name"));
     }
 
     /**

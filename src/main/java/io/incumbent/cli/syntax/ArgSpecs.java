@@ -53,6 +53,16 @@ final class ArgSpecs {
         return option(name, "FILE", Path.class, Path::of, description);
     }
 
+    static OptionSpec files(String name, String description) {
+        return OptionSpec.builder(name)
+                .paramLabel("FILE")
+                .description(description)
+                .type(List.class)
+                .auxiliaryTypes(Path.class)
+                .converters(Path::of)
+                .build();
+    }
+
     static OptionSpec time(String name, String description) {
         return option(name, "TIME", Instant.class, OptionValues::time, description);
     }

@@ -25,7 +25,7 @@ public enum Command {
             This command uses the same settings as an instance. It prints a checklist with a fix for each failure, \
             and the effective settings with secrets redacted. It changes nothing and does not join the election.""", """
             incumbent check
-            incumbent check --config /etc/incumbent.properties --json"""),
+            incumbent check --config /etc/incumbent.env --config /etc/shop.env --json"""),
     MIGRATE(
             Group.SETUP,
             "Apply database migrations and exit.",

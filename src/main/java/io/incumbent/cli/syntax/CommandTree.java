@@ -35,7 +35,7 @@ public final class CommandTree {
 
             To run without Redis, set INCUMBENT_ELECTION_LEASE_STORE=postgresql.
 
-            Settings come from environment variables, the --config file, and .env and config/application.properties \
+            Settings come from environment variables, the --config files, and .env and config/application.properties \
             in the working directory, in that order of precedence.
 
             Examples:
@@ -84,7 +84,8 @@ public final class CommandTree {
         Options.ofInstance().forEach(root::add);
         root.usageMessage()
                 .customSynopsis(
-                        "incumbent [--config=FILE] [--group=NAME] [--port=PORT]", "       incumbent COMMAND [OPTIONS]")
+                        "incumbent [--config=FILE]... [--group=NAME] [--port=PORT]",
+                        "       incumbent COMMAND [OPTIONS]")
                 .descriptionHeading("%n")
                 .description(lines(DESCRIPTION))
                 .optionListHeading("%nOptions:%n")

@@ -211,7 +211,9 @@ public final class Options {
     }
 
     private static OptionSpec config() {
-        return file(CONFIG, "Read settings from this properties or .env file. Environment variables take precedence.");
+        return ArgSpecs.files(CONFIG, """
+                Read settings from this properties or .env file. If the option is repeated, later files take \
+                precedence. Environment variables override all files.""");
     }
 
     private static OptionSpec group() {

@@ -49,9 +49,6 @@ public final class RunOptions {
     private static final Duration MIN_DURATION = Duration.ofMillis(100);
     private static final Duration MAX_DURATION = Duration.ofDays(365);
 
-    /** A longer stop timeout is reduced to this value, so that it cannot overflow in nanoseconds. */
-    private static final Duration MAX_STOP_TIMEOUT = Duration.ofDays(36_500);
-
     private RunOptions() {}
 
     static List<ArgSpec> all() {
@@ -76,7 +73,7 @@ public final class RunOptions {
                 probe(Kind.LIVENESS, "A Kubernetes probe to use instead of --health-cmd."),
                 probe(Kind.STARTUP, "A Kubernetes probe that replaces the health check until it has passed."),
                 probe(Kind.READINESS, "A Kubernetes probe that must pass once before requests and deliveries begin."),
-                option(STOP_TIMEOUT, "DURATION", Duration.class, RunOptions::stopTimeout, """
+                duration(STOP_TIMEOUT, Duration.ZERO, MAX_DURATION, """
                         How long the program has to exit after SIGTERM before it is killed. Default: 10s."""),
                 choice(
                         KILL_MODE,
@@ -116,11 +113,6 @@ public final class RunOptions {
                         Print only warnings and errors, so that cron sends no mail for a normal run. The program's \
                         own output is not affected."""),
                 flag(PASS_SETTINGS, "Keep Incumbent's settings, including passwords, in the program's environment."));
-    }
-
-    private static Duration stopTimeout(String text) {
-        var timeout = OptionValues.duration(text);
-        return timeout.compareTo(MAX_STOP_TIMEOUT) > 0 ? MAX_STOP_TIMEOUT : timeout;
     }
 
     private static ArgSpec probe(Kind kind, String description) {

@@ -28,13 +28,16 @@ public record RoutingSettings(
     private static final int EXAMPLE_PORT = 8080;
 
     /**
-     * Reads every setting that an instance reads at startup in a mode other than {@code readiness}.
+     * Reads every setting that an instance reads at startup if it uses the Kubernetes API.
      *
      * @throws ConfigurationException if a setting is missing or invalid
      */
     public void validate() {
         var _ = apiUrl();
         var _ = pod();
+        if (mode == Mode.READINESS) {
+            return; // Only the adoption check uses the API.
+        }
         var services = services();
         if (mode == Mode.LABEL) {
             var _ = podSelector();

@@ -20,9 +20,6 @@ public interface ElectionConfig {
      */
     Optional<String> group();
 
-    /** Not supported, and prevents startup. Set {@code incumbent.instance.name} instead. */
-    Optional<String> instanceId();
-
     /**
      * The name of this host or pod as shown in the leadership history and the HTTP API. If unset, Incumbent uses the
      * {@code HOSTNAME} environment variable, or else the system's hostname.

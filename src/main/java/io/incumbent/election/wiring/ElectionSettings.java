@@ -103,18 +103,11 @@ public record ElectionSettings(
     /**
      * Creates the identity of this process, with an ID that is not registered yet.
      *
-     * @throws ConfigurationException if a name would need escaping in a key, a column or a log line, if an instance
-     *     ID is configured, or if a process that joins the election names no group
+     * @throws ConfigurationException if a name would need escaping in a key, a column or a log line, or if a process
+     *     that joins the election names no group
      */
     public static InstanceIdentity identity(
             ElectionConfig election, InstanceConfig instance, RunMode mode, String version, RandomGenerator random) {
-        if (election.instanceId().isPresent()) {
-            // Two processes with the same ID could both be the leader in one term.
-            throw new ConfigurationException("incumbent.election.instance-id is '"
-                    + election.instanceId().get()
-                    + "', but the instance ID cannot be configured because it must be different on every start."
-                    + " Set incumbent.instance.name instead; a random suffix is appended to it to form the ID");
-        }
         var hostname = election.hostname().or(ElectionSettings::systemHostname).orElse("unknown");
         return new InstanceIdentity(
                 group(election, mode),

@@ -12,7 +12,7 @@ public record TokenLine(int number, String token) {
 
     /** Reads a file with one token per line, skipping blank lines and lines that start with {@code #}. */
     public static List<TokenLine> readAll(Path file) throws IOException {
-        var lines = TextFile.read(file).lines().map(TextFile::strip).toList();
+        var lines = TextFile.read(file).lines().map(String::strip).toList();
         return IntStream.range(0, lines.size())
                 .mapToObj(i -> new TokenLine(i + 1, lines.get(i)))
                 .filter(line -> !line.token().isEmpty() && !line.token().startsWith("#"))
@@ -27,9 +27,6 @@ public record TokenLine(int number, String token) {
     }
 
     private String reason() {
-        if (token.contains("\0")) {
-            return "contains NUL characters (save the whole file as UTF-8)";
-        }
         if (token.contains(" ") || token.contains("\t")) {
             return "contains whitespace (put each token and each comment on its own line)";
         }

@@ -17,26 +17,17 @@ import org.eclipse.microprofile.config.ConfigValue;
  */
 public final class ConfigKeys {
 
-    /** Maps each key to a comma-separated list of tags. */
-    private static final Properties TAGS = TextFile.parseProperties(Resources.readString("/config-keys.properties"));
+    /** Maps each key to {@code duration}, or to an empty string if it has another type. */
+    private static final Properties TYPES = TextFile.parseProperties(Resources.readString("/config-keys.properties"));
 
     /** All keys. An asterisk stands for a user-defined segment, such as a source name. */
-    public static final Set<String> ALL = Set.copyOf(TAGS.stringPropertyNames());
+    public static final Set<String> ALL = Set.copyOf(TYPES.stringPropertyNames());
 
-    /** The keys from earlier releases that are still accepted but have no effect. */
-    public static final Set<String> OBSOLETE = keysWithTag("obsolete");
-
-    static final Set<String> DURATIONS = keysWithTag("duration");
+    static final Set<String> DURATIONS = ALL.stream()
+            .filter(key -> "duration".equals(TYPES.getProperty(key)))
+            .collect(Collectors.toUnmodifiableSet());
 
     private ConfigKeys() {}
-
-    /** Returns the obsolete keys that the user has set. */
-    public static List<String> obsoleteKeysInUse(Config config) {
-        return OBSOLETE.stream()
-                .filter(key -> isSetByUser(config.getConfigValue(key)))
-                .sorted()
-                .toList();
-    }
 
     /** Returns the settings that the user has set and that apply only to Redis. */
     public static List<String> redisKeysInUse(Config config) {
@@ -49,11 +40,5 @@ public final class ConfigKeys {
     /** Returns whether the user set the value. Defaults and build-time values have a source ordinal of zero or less. */
     public static boolean isSetByUser(ConfigValue value) {
         return value.getValue() != null && value.getSourceOrdinal() > 0;
-    }
-
-    private static Set<String> keysWithTag(String tag) {
-        return ALL.stream()
-                .filter(key -> List.of(TAGS.getProperty(key).split(",")).contains(tag))
-                .collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -1,6 +1,7 @@
 package io.incumbent.platform.config;
 
 import io.incumbent.platform.logging.KnownSecrets;
+import io.incumbent.platform.logging.Log;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,9 @@ public final class SecretFile {
         try {
             var text = stripTrailingNewline(TextFile.read(path));
             lastValue = text.isEmpty() ? lastValue : text;
+        } catch (TextFile.EncodingException e) {
+            // The logger is not static, because this class is loaded before logging is configured.
+            Log.of(SecretFile.class).warn("cannot reload " + e.getMessage() + "; using the previous value");
         } catch (IOException e) {
             // Keep the last known value. If it is outdated, the store reports an authentication failure.
         }

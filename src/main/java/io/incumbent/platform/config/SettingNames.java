@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,9 @@ public final class SettingNames {
     /** The Quarkus keys that users would expect to have Incumbent's prefix. */
     private static final List<String> QUARKUS_KEYS =
             List.of("quarkus.http.host", "quarkus.http.port", "quarkus.log.level", "quarkus.redis.password");
+
+    private static final Set<String> VARIABLES =
+            ConfigKeys.ALL.stream().map(SettingNames::toVariable).collect(Collectors.toUnmodifiableSet());
 
     private SettingNames() {}
 
@@ -67,7 +71,7 @@ public final class SettingNames {
     }
 
     /** Returns the common Quarkus key that is one typo away from the name. Such a name is never a valid key. */
-    public static Optional<String> misspelledQuarkusKey(String name) {
+    static Optional<String> misspelledQuarkusKey(String name) {
         return QUARKUS_KEYS.stream()
                 .filter(key -> Spelling.distance(toBaseVariable(name), toVariable(key)) == 1)
                 .findFirst();
@@ -75,27 +79,13 @@ public final class SettingNames {
 
     /**
      * Finds the keys that end like the name, as {@code incumbent.election.ttl} does for {@code incumbent.ttl}. A key
-     * may also have "name" as an extra last word. If there are none, the words of the name may be abbreviated, as in
-     * {@code incumbent.db.pwd}.
+     * may also have "name" as an extra last word.
      */
     private static List<String> keysWithSameEnding(String name) {
-        var ending = toBaseVariable(name).replaceFirst("^[^_]*", ""); // INCUMBENT_DB_PWD becomes _DB_PWD.
-        var keys = keysEndingIn(Pattern.quote(ending) + "(_?NAME)?");
-        if (!keys.isEmpty()) {
-            return keys;
-        }
-        // A final _URL or _URI stands for any setting that holds a URL.
-        var urlSuffix = ending.matches(".*_UR[IL]") ? "_(URL|HOSTS)" : "";
-        var words = ending.replaceFirst("_UR[IL]$", "").replace("*", "_");
-        // Each letter may be followed by omitted letters, so _DB_PWD matches _DATABASE_PASSWORD.
-        return keysEndingIn(words.replaceAll("[A-Z]", "$0[A-Z]*") + urlSuffix);
-    }
-
-    private static List<String> keysEndingIn(String regex) {
-        var ending = Pattern.compile("\\w+" + regex);
+        var words = toBaseVariable(name).replaceFirst("^[^_]*", ""); // INCUMBENT_TTL becomes _TTL.
+        var ending = Pattern.compile("\\w+" + Pattern.quote(words) + "(_?NAME)?");
         return Stream.concat(ConfigKeys.ALL.stream(), QUARKUS_KEYS.stream())
-                .filter(key -> !ConfigKeys.OBSOLETE.contains(key)
-                        && ending.matcher(toVariable(key)).matches())
+                .filter(key -> ending.matcher(toVariable(key)).matches())
                 .sorted()
                 .toList();
     }
@@ -110,27 +100,26 @@ public final class SettingNames {
         return LIST_INDEX.matcher(PROFILE.matcher(name).replaceFirst("")).replaceFirst("");
     }
 
-    /** Returns whether the name is a current or former Incumbent key, in its exact spelling. */
+    /** Returns whether the name is an Incumbent key, in its exact spelling. */
     public static boolean isKey(String name) {
         var key = NAME_IN_KEY.matcher(baseName(name)).replaceFirst("*");
-        return ConfigKeys.ALL.contains(key) || RenamedKeys.CURRENT_NAMES.containsKey(key);
+        return ConfigKeys.ALL.contains(key);
     }
 
     /** Returns whether the name is the environment variable for an Incumbent key. */
     public static boolean isVariable(String name) {
         var variable = NAME_IN_VARIABLE.matcher(toBaseVariable(name)).replaceFirst("*");
-        return name.matches("\\w+") && allKeys().map(SettingNames::toVariable).anyMatch(variable::equals);
+        return name.matches("\\w+") && VARIABLES.contains(variable);
     }
 
     /** Returns the key that differs from the name only in case, in punctuation, or by a typo. */
     public static Optional<String> similarKey(String name) {
         var letters = letters(NAME_IN_VARIABLE.matcher(toBaseVariable(name)).replaceFirst("*"));
-        return allKeys()
+        return ConfigKeys.ALL.stream()
                 .filter(key -> Math.abs(letters(key).length() - letters.length()) <= MAX_TYPOS)
                 .filter(key -> Spelling.distance(letters, letters(key)) <= MAX_TYPOS)
                 .min(Comparator.comparingInt((String key) -> Spelling.distance(letters, letters(key)))
-                        .thenComparing(Comparator.naturalOrder()))
-                .map(RenamedKeys::currentName);
+                        .thenComparing(Comparator.naturalOrder()));
     }
 
     /** Returns whether the value of a setting is a password, a token or another secret. */
@@ -142,10 +131,6 @@ public final class SettingNames {
     public static boolean isLiteral(String name) {
         boolean isForeign = !toBaseVariable(name).matches("(INCUMBENT|QUARKUS)_.*");
         return isForeign || isSecret(name) || FREE_TEXT.matcher(baseName(name)).matches();
-    }
-
-    public static Stream<String> allKeys() {
-        return Stream.concat(ConfigKeys.ALL.stream(), RenamedKeys.CURRENT_NAMES.keySet().stream());
     }
 
     private static String letters(String name) {

@@ -27,7 +27,7 @@ public final class SizeConverter implements Converter<MemorySize> {
         if (value.isBlank()) {
             return null;
         }
-        var size = SIZE.matcher(TextFile.strip(value).toUpperCase(Locale.ROOT));
+        var size = SIZE.matcher(value.strip().toUpperCase(Locale.ROOT));
         if (size.matches()) {
             var bytes = toBytes(size);
             if (bytes.bitLength() < Long.SIZE) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenFileTest {
 
@@ -23,15 +21,24 @@ class TokenFileTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
-    void reloadsFileWithByteOrderMark(String charset) throws IOException {
-        assertReplacesToken("\uFEFF" + NEW + "\u00A0\r\n\u200B#" + OLD + "\r\n", Charset.forName(charset));
+    @Test
+    void reloadsFileWithByteOrderMark() throws IOException {
+        var file = Files.writeString(directory.resolve("tokens"), OLD);
+        var running = new TokenFile("key", file);
+        Files.writeString(file, "\uFEFF" + NEW + " \r\n#" + OLD + "\r\n");
+
+        assertThat(running.accepts(List.of("Bearer " + NEW))).isTrue();
+        assertThat(running.accepts(List.of("Bearer " + OLD))).isFalse();
     }
 
     @Test
-    void revokesTokenDespiteLatin1Comment() throws IOException {
-        assertReplacesToken("# Jürgen\r" + NEW, ISO_8859_1);
+    void revokesTokenIfFileCannotBeDecoded() throws IOException {
+        var file = Files.writeString(directory.resolve("tokens"), OLD);
+        var running = new TokenFile("key", file);
+        Files.writeString(file, "# Jürgen\n" + NEW, ISO_8859_1);
+
+        assertThat(running.accepts(List.of("Bearer " + OLD))).isFalse();
+        assertThatThrownBy(() -> new TokenFile("key", file)).hasMessageContainingAll(file.toString(), "UTF-8");
     }
 
     @ParameterizedTest
@@ -45,15 +52,5 @@ class TokenFileTest {
         assertThatThrownBy(() -> new TokenFile("key", file))
                 .hasMessageContaining(file + "): line 3 " + reason)
                 .hasMessageNotContaining(line);
-    }
-
-    private void assertReplacesToken(String content, Charset charset) throws IOException {
-        var file = Files.writeString(directory.resolve("tokens"), OLD);
-        var running = new TokenFile("key", file);
-        Files.writeString(file, content, charset);
-        for (var tokens : List.of(running, new TokenFile("key", file))) {
-            assertThat(tokens.accepts(List.of("Bearer " + NEW))).isTrue();
-            assertThat(tokens.accepts(List.of("Bearer " + OLD))).isFalse();
-        }
     }
 }

@@ -88,13 +88,6 @@ class InstanceNameTest {
     }
 
     @Test
-    void rejectsConfiguredIdAndSuggestsNameSetting() {
-        assertThatThrownBy(() -> identity(Map.of("incumbent.election.instance-id", "a")))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContainingAll("incumbent.election.instance-id is 'a'", "Set incumbent.instance.name");
-    }
-
-    @Test
     void noncesDifferForSameRandomSeed() {
         assertThat(identity(Map.of(), new Random(1)).nonce())
                 .isNotEqualTo(identity(Map.of(), new Random(1)).nonce());

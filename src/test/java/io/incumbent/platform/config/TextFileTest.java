@@ -1,6 +1,5 @@
 package io.incumbent.platform.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,11 +7,10 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextFileTest {
@@ -21,19 +19,18 @@ class TextFileTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void readsSecretInEveryUnicodeEncoding(String charset) throws IOException {
-        for (var text : List.of("pässword", "\uFEFFpässword\r\n", "pässword\r")) {
-            var file = Files.writeString(directory.resolve("password"), text, Charset.forName(charset));
-            assertThat(new SecretFile("key", file.toString()).read()).isEqualTo("pässword");
-        }
+    @ValueSource(strings = {"pässword", "\uFEFFpässword\r\n", "pässword\r"})
+    void readsSecretWithoutByteOrderMarkAndLineBreak(String text) throws IOException {
+        var file = Files.writeString(directory.resolve("password"), text);
+        assertThat(new SecretFile("key", file.toString()).read()).isEqualTo("pässword");
     }
 
-    @Test
-    void readsLatin1LinesNextToUtf8Lines() throws IOException {
-        var file = Files.writeString(directory.resolve("mixed"), "# Jürgen\n", ISO_8859_1);
-        Files.writeString(file, "Zoë\n", StandardOpenOption.APPEND);
-        assertThat(TextFile.read(file)).isEqualTo("# Jürgen\nZoë\n");
+    /** Only the first of these encodings writes a byte order mark. */
+    @ParameterizedTest
+    @CsvSource({"UTF-16, password", "UTF-16LE, password", "UTF-32BE, password", "ISO-8859-1, pässword"})
+    void namesFileThatIsNotUtf8(Charset charset, String text) throws IOException {
+        var file = Files.writeString(directory.resolve("password"), text, charset);
+        assertThatThrownBy(() -> TextFile.read(file)).hasMessageContainingAll(file.toString(), "as UTF-8");
     }
 
     @Test

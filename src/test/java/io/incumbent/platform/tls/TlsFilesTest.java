@@ -95,6 +95,7 @@ class TlsFilesTest {
     @Test
     void addsCasFromEnvironmentToThoseOfTheSystem() throws Exception {
         var other = TestCa.create(directory, "other");
+        Files.write(other.directory().resolve("binary.der"), new byte[] {0x30, (byte) 0x82});
         var system = SystemCas.trustManager(Map.of()).getAcceptedIssuers();
         var environment = Map.of(
                 "SSL_CERT_FILE",

@@ -13,6 +13,7 @@ import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +150,31 @@ class CheckCommandTest {
         }
     }
 
+    /** None of these settings takes effect in the process that checks them. The stores are down. */
+    @Test
+    @Extended
+    void failsForFilesWithWhichUnitCannotStart(@TempDir Path directory) throws Exception {
+        var properties = Files.writeString(directory.resolve("a.properties"), "incumbent.proxy.target=http://[::1]:1");
+        var shared = Files.writeString(directory.resolve("shared.env"), """
+                QUARKUS_CONFIG_LOCATIONS=%s
+                QUARKUS_HTTP_HOST=127.0.0.1
+                INCUMBENT_KUBERNETES_WORKLOAD_SELECTOR=app=shop # A comment.
+                INCUMBENT_KUBERNETES_CREDENTIALS=%s
+                """.formatted(properties, directory));
+        var own = Files.writeString(directory.resolve("shop.env"), "QUARKUS_HTTP_HOST=192.0.2.1");
+        String[] command = {"check", "--json", "--config", shared.toString(), "--config", own.toString()};
+        var port = Integer.toString(Ports.free());
+        var samePorts = Map.of("QUARKUS_MANAGEMENT_PORT", port, "INCUMBENT_PROXY_PORT", port);
+        var launcher = List.of("env", "--unset=QUARKUS_HTTP_HOST");
+        try (var cluster = InstanceCluster.of(InstanceCluster.unreachableStores(), launcher)) {
+            assertThat(fields(new JsonObject(run(cluster, samePorts, 1, command)), "checks", "name", "status"))
+                    .contains("config.files warning", "port.http failed", "port.proxy failed", "routing failed");
+
+            assertThat(run(cluster, Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "loud"), 1, "check"))
+                    .containsPattern("failed +config.settings .*quarkus.log.console.level");
+        }
+    }
+
     @Test
     @Extended
     void namesDataSourceWhoseUrlDoesNotWork() throws Exception {
@@ -189,11 +215,13 @@ class CheckCommandTest {
                 ca,
                 "QUARKUS_TLS_REDIS_TRUST_STORE_PEM_CERTS",
                 ca))) {
-            assertThat(run(cluster, Map.of("QUARKUS_REDIS_TLS_TRUST_ALL", "true"), 1, "check"))
+            assertThat(run(cluster, Map.of(), 1, "check"))
                     .contains("quarkus.tls.redis.trust-store", "quarkus.tls.trust-store")
                     .containsPattern(warning);
             assertThat(run(cluster, Map.of("QUARKUS_REDIS_TLS_CONFIGURATION_NAME", "redis"), 1, "check"))
                     .doesNotContainPattern(warning);
+            assertThat(run(cluster, Map.of("QUARKUS_REDIS_TLS_TRUST_ALL", "true"), 1, "check"))
+                    .containsPattern("failed +config.settings .*quarkus.redis.tls");
         }
     }
 

@@ -34,9 +34,7 @@ class ConfigFileTest {
             assertThat(job.awaitExit()).isOne();
             await().atMost(InstanceCluster.START_TIMEOUT)
                     .untilAsserted(() -> assertThat(cluster.log(instance)).contains(" group=orders"));
-            assertThat(cluster.log(job))
-                    .contains(file + ", line 1: incumbent.election.group")
-                    .contains("incumbent.election.group is not set");
+            assertThat(cluster.log(job)).contains("incumbent.election.group is not set");
 
             var dotEnv = Files.writeString(directory.resolve(".env"), "INCUMBENT_ELECTION_GROUP=orders", UTF_16);
             assertThat(cluster.execute(Map.of(), 1)).hasLineCount(1).contains(dotEnv.toString(), "UTF-8");

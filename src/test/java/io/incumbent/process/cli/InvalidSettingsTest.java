@@ -39,15 +39,14 @@ class InvalidSettingsTest {
     }
 
     /**
-     * The cases exercise different validation paths: two checks in bean constructors, a check in a background task, a
-     * deprecated key, and a check at the startup event.
+     * The cases exercise different validation paths: two checks in bean constructors, a check in a background task,
+     * and a check at the startup event.
      */
     @ParameterizedTest(name = "{0}={1}")
     @CsvSource({
         "INCUMBENT_POOL_INITIAL_SIZE, 18, incumbent.pool.max-size",
         "INCUMBENT_FENCE_LIMIT, 9s, incumbent.pool.statement-timeout",
         "INCUMBENT_SCHEDULES_REPORT_CRON, 0 25 * * *, incumbent.schedules.report.cron",
-        "INCUMBENT_LEDGER_FORGET_AFTER, 1s, incumbent.history.instance-retention",
         "QUARKUS_HTTP_SSL_CERTIFICATE_FILES, tls.crt, quarkus.http.ssl.certificate"
     })
     void exitsWithOneLineError(String variable, String value, String key) throws Exception {
@@ -59,14 +58,6 @@ class InvalidSettingsTest {
     @Test
     void suggestsCorrectionForUnknownVariable() throws Exception {
         exitsWithOneLineError("INCUMBENT_ELECTION_TLL", "5s", "INCUMBENT_ELECTION_TTL");
-    }
-
-    @Test
-    void rejectsConflictingValuesForRenamedKey() throws Exception {
-        assertThat(failedStartupOutput(
-                        Map.of("INCUMBENT_ELECTION_HEARTBEAT", "2s", "INCUMBENT_ELECTION_RENEW_INTERVAL", "1s")))
-                .singleElement(as(STRING))
-                .contains("incumbent.election.renew-interval", "incumbent.election.heartbeat");
     }
 
     @Test

@@ -20,7 +20,7 @@ class ShortTtlTest {
                 "INCUMBENT_DATABASE_USERNAME", postgres.user(),
                 "INCUMBENT_ELECTION_LEASE_STORE", "postgresql",
                 "INCUMBENT_ELECTION_TTL", "3s",
-                "INCUMBENT_ELECTION_HEARTBEAT", "1200ms"))) {
+                "INCUMBENT_ELECTION_RENEW_INTERVAL", "1200ms"))) {
             cluster.awaitLeadership(cluster.start());
 
             assertThat(cluster.rows("SELECT concat_ws(' ', ttl, heartbeat, margin) FROM instance_metadata"))

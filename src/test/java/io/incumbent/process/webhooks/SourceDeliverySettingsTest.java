@@ -33,7 +33,7 @@ class SourceDeliverySettingsTest {
                         Map.of(
                                 "INCUMBENT_DISPATCH_AUTHENTICATION", "none",
                                 // This former name of initial-backoff exceeds the scheme's max-backoff.
-                                "INCUMBENT_DELIVERY_RETRY_FIRST", "10s",
+                                "INCUMBENT_DELIVERY_INITIAL_BACKOFF", "10s",
                                 "INCUMBENT_SOURCES_TV_SCHEME", "tradingview",
                                 "INCUMBENT_SOURCES_TV_SECRET", SECRET,
                                 "INCUMBENT_SOURCES_SHOP_SCHEME", "none",

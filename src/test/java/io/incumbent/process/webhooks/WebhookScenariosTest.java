@@ -46,7 +46,7 @@ class WebhookScenariosTest {
             DISPATCH_AUTHENTICATION=none
             DELIVERY_AUTHORIZATION=Bearer SECRET
             DELIVERY_TIMEOUT=2s
-            DELIVERY_RETRY_FIRST=100ms
+            DELIVERY_INITIAL_BACKOFF=100ms
             SIGNALS_ORDERING_POINTER=/account
             SOURCES_BOT_SCHEME=tradingview
             SOURCES_BOT_SECRET=SECRET

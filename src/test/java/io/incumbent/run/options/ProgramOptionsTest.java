@@ -78,10 +78,10 @@ class ProgramOptionsTest {
                         DaemonOptions.DEFAULT));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"99999d", "999999d"})
-    void capsStopTimeoutThatCouldOverflow(String value) {
-        assertThat(options("--stop-timeout=" + value + " true").stopTimeout()).isEqualTo(Duration.ofDays(36_500));
+    @Test
+    void rejectsStopTimeoutThatCouldOverflow() {
+        assertThat(TestCli.capture("run", "--stop-timeout=999999d", "true").err())
+                .contains("a duration from");
     }
 
     @Test

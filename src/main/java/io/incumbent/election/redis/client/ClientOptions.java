@@ -48,7 +48,7 @@ class ClientOptions implements RedisOptionsCustomizer {
         return switch (options.getType()) {
             case CLUSTER -> new ClusterClient(vertx, options, clients);
             case SENTINEL ->
-                new SentinelClient(vertx, options, sentinelWithRedisCredentials(vertx, options, credentials), clients);
+                new SentinelClient(vertx, options, clients.compose(SentinelAddress::withCredentials), clients);
             case STANDALONE, REPLICATION -> new ReconnectingClient(vertx, options, credentials);
         };
     }
@@ -66,18 +66,6 @@ class ClientOptions implements RedisOptionsCustomizer {
                 options,
                 standaloneFactory(vertx, options, sentinel).compose(SentinelAddress::withoutCredentials),
                 standaloneFactory(vertx, options, redis));
-    }
-
-    /** For compatibility, a Sentinel on a Unix socket gets only the password from the settings, and no username. */
-    private static Function<SentinelAddress, Redis> sentinelWithRedisCredentials(
-            Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
-        var tcp = standaloneFactory(vertx, options, credentials);
-        Supplier<RedisCredentials> passwordOnly =
-                () -> RedisCredentials.ofPassword(credentials.get().password());
-        var unix = standaloneFactory(vertx, options, passwordOnly);
-        return address -> address.isUnixSocket()
-                ? unix.apply(address.withoutCredentials())
-                : tcp.apply(address.withCredentials());
     }
 
     private static Function<String, Redis> standaloneFactory(

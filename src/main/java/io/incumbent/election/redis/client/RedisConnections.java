@@ -39,6 +39,7 @@ class RedisConnections implements RedisClient {
             ProxyConfigurationRegistry proxies,
             ClientOptions options,
             RedisConfig redisConfig) {
+        RedisTls.rejectUnsupportedSettings(ConfigProvider.getConfig());
         var clientName = VertxRedisClientFactory.DEFAULT_CLIENT;
         var quarkusConfig = ConfigProvider.getConfig()
                 .unwrap(SmallRyeConfig.class)
@@ -58,11 +59,7 @@ class RedisConnections implements RedisClient {
         var clientOptions = options.options();
         var network = clientOptions.getNetClientOptions();
         RedisTls.configure(
-                clientOptions,
-                redisConfig,
-                clientConfig.tls(),
-                clientConfig.tlsConfigurationName().flatMap(certificates::get),
-                core);
+                clientOptions, redisConfig, clientConfig.tlsConfigurationName().flatMap(certificates::get), core);
         this.addresses = List.copyOf(clientOptions.getEndpoints());
         this.verifiesServer = !network.isTrustAll() && "HTTPS".equals(network.getHostnameVerificationAlgorithm());
         var credentials = RedisCredentials.forRedis(redisConfig, Optional.ofNullable(clientOptions.getPassword()));

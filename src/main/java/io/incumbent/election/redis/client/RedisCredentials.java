@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 /** The username and password for new connections. An empty string means that there is none. */
 record RedisCredentials(String username, String password) {
 
-    /** Matches {@code redis://user:password@host} and {@code redis://host?user=name}. */
-    private static final String HAS_USERNAME = "\\w+://[^:/?#@]+:[^/?#]*@.*|.*[?&]user=.*";
+    /** Matches {@code redis://user@host}, {@code redis://user:password@host} and {@code redis://host?user=name}. */
+    private static final String HAS_USERNAME = "\\w+://[^:/?#@]+(:[^/?#]*)?@.*|.*[?&]user=.*";
 
     private static final String HAS_PASSWORD_PARAMETER = ".*[?&]password=.*";
 
@@ -49,20 +49,11 @@ record RedisCredentials(String username, String password) {
     /** Returns a copy of the options with these credentials. Credentials in an address take precedence. */
     RedisOptions applyTo(RedisOptions options) {
         var endpoints = options.getEndpoints().stream()
-                .map(RedisCredentials::withoutBareUsername)
                 .map(address -> username.isEmpty() ? address : withUsername(address))
                 .toList();
         return new RedisOptions(options)
                 .setPassword(password.isEmpty() ? null : password)
                 .setEndpoints(endpoints);
-    }
-
-    /**
-     * Turns {@code user@host} into {@code host}. Existing configurations rely on a username without a password being
-     * ignored, but the Vert.x client would log in as that user.
-     */
-    private static String withoutBareUsername(String address) {
-        return address.replaceFirst("^(\\w+://)[^:/?#@]+@", "$1");
     }
 
     /** The Vert.x client accepts a username only as part of an address. */

@@ -1,10 +1,10 @@
 package io.incumbent.election.redis.client;
 
+import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.tls.RegistryTls;
 import io.incumbent.platform.tls.ReloadingTls;
 import io.incumbent.platform.tls.TlsFiles;
 import io.incumbent.platform.tls.TlsSettingNames;
-import io.quarkus.redis.runtime.client.config.TlsConfig;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.tls.TlsConfiguration;
 import io.quarkus.tls.runtime.VertxCertificateHolder;
@@ -13,6 +13,8 @@ import io.vertx.redis.client.RedisOptions;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
@@ -23,23 +25,33 @@ final class RedisTls {
 
     static final TlsSettingNames SETTINGS = TlsSettingNames.withPrefix("incumbent.redis");
 
+    /** The key of an environment variable may have dots in place of hyphens. */
+    private static final Pattern UNSUPPORTED = Pattern.compile("quarkus\\.redis\\.tls\\.(?!configuration).*");
+
     private RedisTls() {}
+
+    /** Rejects {@code quarkus.redis.tls.*}. Quarkus applies these settings only in part, and does not reload files. */
+    static void rejectUnsupportedSettings(Config settings) {
+        for (var name : settings.getPropertyNames()) {
+            if (UNSUPPORTED.matcher(name).matches() && ConfigKeys.isSetByUser(settings.getConfigValue(name))) {
+                throw new ConfigurationException(name + " is not supported. Use a rediss:// address, and"
+                        + " incumbent.redis.ca, incumbent.redis.certificate and incumbent.redis.key.");
+            }
+        }
+    }
 
     /**
      * Completes the options that Quarkus has built, and warns about each security setting that has no effect.
      *
-     * @param legacy the {@code quarkus.redis.tls.*} settings
      * @param named the configuration that {@code quarkus.redis.tls-configuration-name} selects
      * @throws ConfigurationException if the settings conflict or a file cannot be used
      */
-    static void configure(
-            RedisOptions client, RedisConfig config, TlsConfig legacy, Optional<TlsConfiguration> named, Vertx vertx) {
+    static void configure(RedisOptions client, RedisConfig config, Optional<TlsConfiguration> named, Vertx vertx) {
         var options = client.getNetClientOptions();
         var files = new TlsFiles(SETTINGS, config.ca(), config.certificate(), config.key());
         boolean hasQuarkusCa = options.getTrustOptions() != null;
-        var warnings = new RedisTlsWarnings(client.getEndpoints(), config, legacy, named.isPresent());
-        warnings.checkLegacyFiles(options);
-        // In order of precedence: Incumbent's files, a named configuration, a CA from Quarkus, and the defaults.
+        var warnings = new RedisTlsWarnings(client.getEndpoints(), config, named.isPresent());
+        // In order of precedence: Incumbent's files, a named configuration, and the defaults.
         try {
             if (!files.paths().isEmpty()) {
                 requireNoConflict(client, named);
@@ -48,9 +60,7 @@ final class RedisTls {
             } else if (named.orElse(null) instanceof VertxCertificateHolder holder) {
                 rejectNumberedKeyVariables(holder);
                 new RegistryTls(holder, vertx).applyTo(options);
-            } else if (hasQuarkusCa) {
-                options.setTrustAll(false); // Vert.x would otherwise ignore the CA.
-            } else if (options.isSsl() && !options.isTrustAll()) {
+            } else if (!hasQuarkusCa && options.isSsl() && !options.isTrustAll()) {
                 files.load().applyTo(options); // No files are set, so this loads only the system's CAs.
             }
         } catch (IOException e) {
@@ -69,10 +79,9 @@ final class RedisTls {
 
     private static void requireNoConflict(RedisOptions client, Optional<TlsConfiguration> named) {
         var settings = "incumbent.redis.ca, incumbent.redis.certificate and incumbent.redis.key";
-        var options = client.getNetClientOptions();
-        if (named.isPresent() || options.getTrustOptions() != null || options.getKeyCertOptions() != null) {
-            throw new ConfigurationException(settings + " cannot be combined with quarkus.redis.tls-configuration-name"
-                    + " or with certificates in quarkus.redis.tls.*. Remove the Quarkus settings.");
+        if (named.isPresent()) {
+            throw new ConfigurationException(
+                    settings + " cannot be combined with quarkus.redis.tls-configuration-name. Remove that setting.");
         }
         if (!client.getEndpoints().stream().allMatch(address -> address.startsWith("rediss:"))) {
             throw new ConfigurationException(settings + " require TLS, but an address in incumbent.redis.hosts or"
@@ -83,7 +92,7 @@ final class RedisTls {
     /** Quarkus reads a number in a variable name as a list index, and then ignores the variable. */
     private static void rejectNumberedKeyVariables(VertxCertificateHolder configuration) {
         var name = configuration.getName().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
-        for (var variable : System.getenv().keySet()) {
+        for (var variable : ConfigProvider.getConfig().getPropertyNames()) {
             if (configuration.getKeyStore() == null
                     && variable.matches("QUARKUS_TLS_" + name + "_KEY_STORE_PEM_\\d+_(CERT|KEY)")) {
                 throw new ConfigurationException("Quarkus ignores " + variable + " because of the number in its name."

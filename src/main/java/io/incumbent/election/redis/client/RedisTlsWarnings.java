@@ -1,7 +1,6 @@
 package io.incumbent.election.redis.client;
 
 import io.incumbent.platform.logging.Log;
-import io.quarkus.redis.runtime.client.config.TlsConfig;
 import io.vertx.core.net.NetClientOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,15 +11,13 @@ import java.util.regex.Pattern;
  * Warns about TLS settings of the Redis client that have no effect, or that another setting weakens.
  *
  * @param addresses the addresses that the client uses
- * @param legacy the {@code quarkus.redis.tls.*} settings
  * @param hasNamedConfig whether {@code quarkus.redis.tls-configuration-name} is set
  */
-record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig legacy, boolean hasNamedConfig) {
+record RedisTlsWarnings(List<String> addresses, RedisConfig config, boolean hasNamedConfig) {
 
     private static final Log LOG = Log.of(RedisTlsWarnings.class);
 
     private static final String NAMED_KEY = "quarkus.redis.tls-configuration-name";
-    private static final String LEGACY_KEYS = "quarkus.redis.tls.*";
 
     /** Matches the parameters with which other clients, such as redis-py, configure TLS. */
     private static final Pattern TLS_PARAMETER = Pattern.compile("(?i)[?&](ssl|tls)\\w*=");
@@ -28,18 +25,6 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
     /** Matches the files of a trust store. The key of an environment variable may have dots in place of hyphens. */
     private static final Pattern TRUST_STORE =
             Pattern.compile("(quarkus\\.tls\\.(?:.+\\.)?)trust[.-]store\\.(?:pem\\.cert|(?:p12|jks)\\.path)");
-
-    /** Warns about ignored {@code quarkus.redis.tls.*} files. Call this before changing the options from Quarkus. */
-    void checkLegacyFiles(NetClientOptions options) {
-        if (hasNamedConfig && (hasLegacyCa() || hasLegacyKey())) {
-            LOG.warn(NAMED_KEY + " overrides the certificates in " + LEGACY_KEYS + ". Move them into the named"
-                    + " configuration.");
-        } else if ((hasLegacyCa() && options.getTrustOptions() == null)
-                || (hasLegacyKey() && options.getKeyCertOptions() == null)) {
-            LOG.warn("a certificate store in " + LEGACY_KEYS + " has a path but is not enabled. Enable it, as in"
-                    + " quarkus.redis.tls.trust-certificate-jks=true.");
-        }
-    }
 
     /** Warns about TLS parameters in an address, and about a plaintext address although a setting asks for TLS. */
     void checkAddresses() {
@@ -50,9 +35,6 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
         var tlsSettings = new ArrayList<String>();
         if (hasNamedConfig) {
             tlsSettings.add(NAMED_KEY);
-        }
-        if (legacy.enabled() || hasLegacyCa() || hasLegacyKey()) {
-            tlsSettings.add(LEGACY_KEYS);
         }
         if (config.verifyHostname().orElse(false)) {
             tlsSettings.add("incumbent.redis.verify-hostname");
@@ -72,7 +54,7 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
     /** Warns if the final options accept any certificate. */
     void checkTrustAll(NetClientOptions options) {
         if (usesTls() && options.isTrustAll()) {
-            LOG.warn("a trust-all setting in quarkus.redis.tls or quarkus.tls accepts any Redis certificate"
+            LOG.warn("a trust-all setting in quarkus.tls accepts any Redis certificate"
                     + (config.verifyHostname().orElse(false) ? ", despite incumbent.redis.verify-hostname" : "")
                     + ". Remove it, and set a CA if the server has a private one.");
         }
@@ -98,17 +80,5 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
 
     private boolean usesTls() {
         return addresses.stream().anyMatch(address -> address.startsWith("rediss:"));
-    }
-
-    private boolean hasLegacyCa() {
-        return legacy.trustCertificatePem().certs().isPresent()
-                || legacy.trustCertificateJks().path().isPresent()
-                || legacy.trustCertificatePfx().path().isPresent();
-    }
-
-    private boolean hasLegacyKey() {
-        return legacy.keyCertificatePem().keys().isPresent()
-                || legacy.keyCertificateJks().path().isPresent()
-                || legacy.keyCertificatePfx().path().isPresent();
     }
 }

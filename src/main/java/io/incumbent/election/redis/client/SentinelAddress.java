@@ -20,11 +20,11 @@ final class SentinelAddress {
 
     /** Returns the Sentinel's URL without credentials. It has no database number, because Sentinels reject SELECT. */
     String withoutCredentials() {
-        return uri.getScheme() + "://" + (isUnixSocket() ? uri.getRawPath() : hostAndPort());
+        return uri.getScheme() + "://" + location();
     }
 
     String withCredentials() {
-        return uri.getScheme() + "://" + userInfo() + hostAndPort()
+        return uri.getScheme() + "://" + userInfo() + location()
                 + query(parameter -> parameter.matches("(user|password)=.*"));
     }
 
@@ -41,7 +41,7 @@ final class SentinelAddress {
         return primary("", 0).equals(other.primary("", 0));
     }
 
-    boolean isUnixSocket() {
+    private boolean isUnixSocket() {
         return "unix".equals(uri.getScheme());
     }
 
@@ -49,8 +49,12 @@ final class SentinelAddress {
         return uri.getRawUserInfo() == null ? "" : uri.getRawUserInfo() + "@";
     }
 
-    private String hostAndPort() {
-        return Objects.toString(uri.getRawAuthority(), "").substring(userInfo().length());
+    /** Returns the path of the socket, or the host and port. */
+    private String location() {
+        return isUnixSocket()
+                ? uri.getRawPath()
+                : Objects.toString(uri.getRawAuthority(), "")
+                        .substring(userInfo().length());
     }
 
     private String query(Predicate<String> keep) {

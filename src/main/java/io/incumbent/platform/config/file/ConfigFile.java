@@ -1,12 +1,10 @@
 package io.incumbent.platform.config.file;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.incumbent.platform.config.TextFile;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.EnvConfigSource;
+import io.smallrye.config.PropertiesConfigSource;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,33 +21,32 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
 
-    /** Found in the key of every setting that concerns Incumbent. A file may also contain unrelated keys. */
-    private static final Pattern RELEVANT_KEY = Pattern.compile("(?i)incumbent|quarkus");
     /** Matches an odd number of backslashes at the end of a line, which continues it on the next line. */
     private static final Pattern CONTINUED = Pattern.compile("(?<!\\\\)(\\\\\\\\)*\\\\$");
 
     private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*[#!].*", Pattern.DOTALL);
-
-    /** The syntax in which an entry was read. One {@code .env} file can mix them; see {@link DotEnvFile}. */
-    enum Syntax {
-        PROPERTIES,
-        COMPOSE,
-        /** The value refers to a variable that is not set, which Docker Compose replaces with the empty string. */
-        COMPOSE_WITH_UNSET_VARIABLE,
-        /** Docker Compose would reject the line, so the entry sets nothing. */
-        INVALID
-    }
-
-    /** A key and its value, which can span several lines. */
-    record Entry(int lineNumber, List<String> lines, String key, String value, Syntax syntax) {}
+    private static final Pattern LONE_CARRIAGE_RETURN = Pattern.compile("\\r[^\\r\\n]");
 
     /**
-     * Parses a properties file the way SmallRye Config does.
+     * A key and its value, which can span several lines.
      *
-     * @throws ConfigurationException if the file is unreadable or malformed, or has settings in UTF-16 or UTF-32
+     * @param error completes the sentence "the value ..." if the entry is invalid, and therefore sets nothing
      */
+    record Entry(int lineNumber, List<String> lines, String key, String value, Optional<String> error) {}
+
+    /** A configuration source that knows the file from which its values came. */
+    interface Source extends ConfigSource {
+        ConfigFile file();
+    }
+
+    /** @throws ConfigurationException if the file is unreadable or malformed */
     static ConfigFile readProperties(Path path) {
-        var lines = readLines(path);
+        var text = readText(path);
+        // Quarkus reads some files with SmallRye Config's parser, which drops the character after a carriage return.
+        if (LONE_CARRIAGE_RETURN.matcher(text).find()) {
+            throw unreadable(path, "a line ends with CR alone; save the file with LF or CRLF line endings");
+        }
+        var lines = text.lines().toList();
         var entries = new ArrayList<Entry>();
         for (int start = 0; start < lines.size(); ) {
             try {
@@ -64,62 +61,36 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
         return new ConfigFile(path, /* dotEnv= */ false, entries);
     }
 
+    /** @throws ConfigurationException if the file is unreadable */
     static ConfigFile readDotEnv(Path path, Map<String, String> environment) {
-        return new ConfigFile(path, /* dotEnv= */ true, DotEnvFile.parse(readLines(path), environment));
+        var lines = readText(path).lines().toList();
+        return new ConfigFile(path, /* dotEnv= */ true, DotEnvFile.parse(lines, environment));
     }
 
     /** Returns the last value of each key. */
     Map<String, String> values() {
         return entries.stream()
-                .filter(entry -> entry.syntax() != Syntax.INVALID)
+                .filter(entry -> entry.error().isEmpty())
                 .collect(Collectors.toMap(Entry::key, Entry::value, (_, last) -> last));
     }
 
-    ConfigSource toEnvSource(int ordinal) {
-        return new EnvConfigSource(values(), ordinal) {
-            @Override
-            public String getName() {
-                return super.getName() + "[source=file:" + path + "]"; // The form that SmallRye Config uses for files.
-            }
-        };
-    }
-
-    /**
-     * Verifies that SmallRye Config found every setting. Its properties parser drops the character after a carriage
-     * return, so it misreads a file whose lines end with CR alone.
-     */
-    void requireSettingsIn(ConfigSource source) {
-        var found = source.getPropertyNames().stream()
-                .map(TextFile::withoutByteOrderMark)
-                .collect(Collectors.toSet());
-        for (var entry : entries) {
-            if (RELEVANT_KEY.matcher(entry.key()).find() && !found.contains(entry.key())) {
-                var cause = "the line cannot be parsed. Save the file with LF or CRLF line endings, not CR.";
-                throw new ConfigurationException(errorMessage(path, entry.lineNumber(), cause));
-            }
-        }
+    Source toSource(int ordinal) {
+        return dotEnv ? new DotEnvSource(this, ordinal) : new PropertiesSource(this, ordinal);
     }
 
     static String errorMessage(Path path, int lineNumber, String cause) {
         return "Cannot read settings from %s, line %d: %s".formatted(path, lineNumber, cause);
     }
 
-    private static List<String> readLines(Path path) {
+    static ConfigurationException unreadable(Path path, String reason) {
+        return new ConfigurationException("Cannot read settings from %s (%s).".formatted(path, reason));
+    }
+
+    private static String readText(Path path) {
         try {
-            var text = TextFile.withoutByteOrderMark(new String(Files.readAllBytes(path), UTF_8));
-            // Read as UTF-8, text in UTF-16 or UTF-32 has NUL characters between its letters.
-            if (text.contains("\0")
-                    && RELEVANT_KEY.matcher(text.replace("\0", "")).find()) {
-                int lineNumber =
-                        (int) text.substring(0, text.indexOf('\0') + 1).lines().count();
-                throw new ConfigurationException(
-                        errorMessage(path, lineNumber, "the text is encoded as UTF-16 or UTF-32. Save it as UTF-8."));
-            }
-            return text.lines().toList();
+            return TextFile.read(path);
         } catch (IOException e) {
-            throw new ConfigurationException(
-                    "Cannot read settings from %s (%s). Make the file readable by this process."
-                            .formatted(path, TextFile.describe(e)));
+            throw unreadable(path, TextFile.describe(e));
         }
     }
 
@@ -128,7 +99,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
      *
      * @throws IllegalArgumentException if the property contains a malformed Unicode escape
      */
-    static Optional<Entry> parseProperty(int lineNumber, List<String> rest) {
+    private static Optional<Entry> parseProperty(int lineNumber, List<String> rest) {
         boolean canContinue = !COMMENT.matcher(rest.getFirst()).matches();
         int end = 1;
         while (canContinue
@@ -145,6 +116,39 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
                         lines,
                         TextFile.withoutByteOrderMark(key),
                         properties.getProperty(key),
-                        Syntax.PROPERTIES));
+                        Optional.empty()));
+    }
+
+    private static final class PropertiesSource extends PropertiesConfigSource implements Source {
+        private final transient ConfigFile file;
+
+        PropertiesSource(ConfigFile file, int ordinal) {
+            super(file.values(), "file:" + file.path(), ordinal);
+            this.file = file;
+        }
+
+        @Override
+        public ConfigFile file() {
+            return file;
+        }
+    }
+
+    private static final class DotEnvSource extends EnvConfigSource implements Source {
+        private final transient ConfigFile file;
+
+        DotEnvSource(ConfigFile file, int ordinal) {
+            super(file.values(), ordinal);
+            this.file = file;
+        }
+
+        @Override
+        public ConfigFile file() {
+            return file;
+        }
+
+        @Override
+        public String getName() {
+            return super.getName() + "[source=file:" + file.path() + "]"; // The form that SmallRye Config uses.
+        }
     }
 }

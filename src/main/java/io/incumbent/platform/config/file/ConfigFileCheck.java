@@ -1,14 +1,12 @@
 package io.incumbent.platform.config.file;
 
+import io.incumbent.platform.config.EnvironmentCheck;
 import io.incumbent.platform.config.SettingNames;
-import io.incumbent.platform.config.TextFile;
 import io.incumbent.platform.config.file.ConfigFile.Entry;
-import io.incumbent.platform.config.file.ConfigFile.Syntax;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -20,8 +18,8 @@ import java.util.regex.Pattern;
 final class ConfigFileCheck {
 
     /** Captures the name that a line is meant to set, skipping export, -D and punctuation. */
-    private static final Pattern INTENDED_NAME = Pattern.compile(
-            "(?i)(?:export\\s+|-D|[-\\s\"'`\\[{\\uFFFD])*+((?:%[\\w,-]+\\.)?[\\w.\\p{Pd}]+(?:\\[\\d+])?)");
+    private static final Pattern INTENDED_NAME =
+            Pattern.compile("(?i)(?:export\\s+|-D|[-\\s\"'`\\[{])*+((?:%[\\w,-]+\\.)?[\\w.\\p{Pd}]+(?:\\[\\d+])?)");
 
     /** Matches a line that sets an Incumbent or Quarkus key, with an optional export or profile prefix. */
     private static final Pattern SETTING_LINE =
@@ -30,9 +28,7 @@ final class ConfigFileCheck {
     /** Matches a name that seems to run into its secret value, such as {@code incumbent.database.passwordhunter2}. */
     private static final Pattern NAME_WITH_SECRET = Pattern.compile("(?i).*(password|secret|token)[^s_.-].*");
 
-    private static final Pattern QUOTED = Pattern.compile("[\"'\\u201C\\u2018].*[\"'\\u201D\\u2019]");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.-]+)}");
-    private static final Pattern INLINE_COMMENT = Pattern.compile("\\s#");
 
     /** A problem with the setting {@code name}. A fatal problem prevents startup; any other is a warning. */
     record Problem(String name, boolean fatal, String message) {
@@ -71,7 +67,7 @@ final class ConfigFileCheck {
     }
 
     private void checkEntry(Entry entry) {
-        if (entry.syntax() == Syntax.PROPERTIES) {
+        if (!file.dotEnv()) {
             checkContinuationLines(entry);
         }
         // For "export incumbent.x=1" in a properties file, the parser reads the key "export", not the intended name.
@@ -81,16 +77,33 @@ final class ConfigFileCheck {
         if (intendedName.isEmpty() || (file.dotEnv() && environment.containsKey(intendedName))) {
             return;
         }
+        if (file.dotEnv()) {
+            checkVariableName(entry);
+        }
         if (isSetting(parsedKey)) {
-            checkDuplicate(entry);
             checkValue(entry);
+            checkDuplicate(entry);
         } else if (isReferenced(parsedKey)) {
             checkValue(entry);
         } else if (isSetting(intendedName) || isReferenced(intendedName)) {
             // The name is valid, so the characters around it caused the parser to read a different key.
             report(entry, intendedName, /* fatal= */ true, describeMisreadKey(entry));
-        } else {
-            checkUnknownName(entry, intendedName);
+        } else if (!file.dotEnv()) {
+            checkUnknownKey(entry, intendedName);
+        }
+    }
+
+    /** Applies the rules for the environment, so that the result is the same if systemd loads the file. */
+    private void checkVariableName(Entry entry) {
+        var name = entry.key();
+        var variable = Map.of(name, entry.value());
+        var setting = SettingNames.similarKey(name).orElse(name);
+        var error = EnvironmentCheck.findUnknownVariable(variable);
+        if (error.isPresent()) {
+            report(entry, setting, /* fatal= */ true, mayIncludeValue(entry, name) ? "unknown setting." : error.get());
+        } else if (!mayIncludeValue(entry, name)) {
+            EnvironmentCheck.findIgnoredVariables(variable)
+                    .forEach(warning -> report(entry, setting, /* fatal= */ false, warning));
         }
     }
 
@@ -119,38 +132,36 @@ final class ConfigFileCheck {
                 || (file.dotEnv() && (SettingNames.isVariable(key) || baseName.matches("(?i)quarkus_\\w+")));
     }
 
-    private void checkUnknownName(Entry entry, String name) {
+    private void checkUnknownKey(Entry entry, String name) {
         var baseName = SettingNames.baseName(name);
         var similar = SettingNames.similarKey(name);
-        if (baseName.matches("(?i)incumbent|quarkus") && !file.dotEnv()) {
+        if (baseName.matches("(?i)incumbent|quarkus")) {
             var cause = "YAML, JSON and INI sections are not supported. Write one key=value pair per line.";
             report(entry, Problem.ANY_SETTING, /* fatal= */ true, cause);
         } else if (similar.isPresent() || SettingNames.hasKnownPrefix(name)) {
-            // Other tools also read .env, so it may contain a variable such as INCUMBENT_IMAGE.
-            boolean fatal = !file.dotEnv() || similar.isPresent();
-            var hint = SettingNames.hint(name, file.dotEnv()) + (fatal ? "" : SettingNames.caution(name));
-            report(entry, similar.orElse(name), fatal, unknownSetting(entry, name) + hint);
-        } else if (!file.dotEnv() && SettingNames.isKey("incumbent." + baseName)) {
+            var cause = mayIncludeValue(entry, name) ? "unknown setting. " : "unknown setting " + name + ". ";
+            var hint = SettingNames.hint(name, /* asVariable= */ false);
+            report(entry, similar.orElse(name), /* fatal= */ true, cause + hint);
+        } else if (SettingNames.isKey("incumbent." + baseName)) {
             var hint = "%s is ignored. Did you mean incumbent.%s?".formatted(name, baseName);
             report(entry, name, /* fatal= */ false, hint + SettingNames.caution(name));
         }
     }
 
-    /** Omits the name if a missing separator may have made the value part of it. */
-    private static String unknownSetting(Entry entry, String name) {
+    /** Returns whether a missing separator may have made the value part of the name, which must then not be shown. */
+    private static boolean mayIncludeValue(Entry entry, String name) {
         boolean hasSeparator = Pattern.compile(Pattern.quote(name) + "\\s*[=:]")
                 .matcher(entry.lines().getFirst())
                 .find();
-        boolean mayIncludeValue =
-                !hasSeparator || NAME_WITH_SECRET.matcher(name).matches();
-        return mayIncludeValue ? "unknown setting. " : "unknown setting " + name + ". ";
+        return !hasSeparator || NAME_WITH_SECRET.matcher(name).matches();
     }
 
     private static String describeMisreadKey(Entry entry) {
-        var line = TextFile.withoutByteOrderMark(entry.lines().getFirst());
-        return line.split("=", 2)[0]
+        return entry.lines()
+                .getFirst()
+                .split("=", 2)[0]
                 .chars()
-                .filter(character -> character > '~' && (TextFile.isInvisible(character) || character == '\uFFFD'))
+                .filter(character -> character > '~')
                 .mapToObj("the key contains an invisible or invalid character (U+%04X). Retype the key."::formatted)
                 .findFirst()
                 .orElse("the line must start with the key. Write key=value, without 'export' or quotes.");
@@ -158,7 +169,7 @@ final class ConfigFileCheck {
 
     private void checkDuplicate(Entry entry) {
         var earlier = seen.put(file.dotEnv() ? SettingNames.toVariable(entry.key()) : entry.key(), entry);
-        if (earlier != null && !TextFile.strip(earlier.value()).equals(TextFile.strip(entry.value()))) {
+        if (earlier != null && !earlier.value().strip().equals(entry.value().strip())) {
             var cause = "%s is already set to a different value on line %d. Remove one of the lines."
                     .formatted(entry.key(), earlier.lineNumber());
             report(entry, entry.key(), /* fatal= */ true, cause);
@@ -166,64 +177,16 @@ final class ConfigFileCheck {
     }
 
     private void checkValue(Entry entry) {
-        var key = entry.key();
-        if (entry.value().contains("\uFFFD")) {
-            reportValue(entry, /* fatal= */ true, " is not valid UTF-8. Save the file as UTF-8.");
-        } else if (file.dotEnv()) {
-            boolean fatal = entry.syntax() == Syntax.INVALID;
-            describeDotEnvProblem(entry.syntax()).ifPresent(cause -> reportValue(entry, fatal, cause));
-        } else if (SettingNames.isSecret(key)) {
-            // This is only a warning, because a secret may contain any characters.
-            describeSecretProblem(entry).ifPresent(cause -> reportValue(entry, /* fatal= */ false, cause));
-        } else if (!SettingNames.isLiteral(key)) {
-            // A Quarkus setting may contain quotes or '#' on purpose, so only an Incumbent setting is rejected.
-            boolean fatal = SettingNames.isKey(key) || SettingNames.isVariable(key);
-            describeStrayCharacters(entry).ifPresent(cause -> reportValue(entry, fatal, cause));
-        }
-    }
-
-    private Optional<String> describeSecretProblem(Entry entry) {
+        var subject = "the value of " + entry.key() + " ";
+        entry.error().ifPresent(error -> report(entry, entry.key(), /* fatal= */ true, subject + error));
         var reference = REFERENCE.matcher(entry.value().strip());
-        return reference.matches() && !isDefined.test(reference.group(1))
-                ? Optional.of(" refers to a variable that is not set, so the reference itself is the secret, which"
-                        + " anyone can guess. Set the variable.")
-                : describeStrayCharacters(entry);
-    }
-
-    private static Optional<String> describeDotEnvProblem(Syntax syntax) {
-        return switch (syntax) {
-            case COMPOSE -> Optional.empty();
-            case PROPERTIES ->
-                Optional.of(" is read as in a properties file, which differs from Docker Compose in quotes, '#',"
-                        + " '$', backslashes and trailing spaces. If the setting works, you can leave it. To read"
-                        + " the file as Compose does, write each value that must not change as 'exact value',"
-                        + " and add the line: " + DotEnvFile.DIRECTIVE);
-            case COMPOSE_WITH_UNSET_VARIABLE ->
-                Optional.of(" refers to a variable that is not set. If '$' is part of the value, put the value in"
-                        + " single quotes.");
-            case INVALID ->
-                Optional.of(" has unbalanced quotes or an invalid ${...} expression, or requires a variable that is"
-                        + " not set. To use a value literally, put it in single quotes, and write a single quote in"
-                        + " it as \\'.");
-        };
-    }
-
-    private static Optional<String> describeStrayCharacters(Entry entry) {
-        var stripped = TextFile.strip(entry.value());
-        if (QUOTED.matcher(stripped).matches()) {
-            return Optional.of(" begins and ends with quotes, which are part of the value."
-                    + " If they are not meant to be, remove them.");
+        boolean isPropertiesSecret = !file.dotEnv() && SettingNames.isSecret(entry.key());
+        if (isPropertiesSecret && reference.matches() && !isDefined.test(reference.group(1))) {
+            // This is only a warning, because a secret may contain any characters.
+            var cause = "refers to a variable that is not set, so the reference itself is the secret, which anyone can"
+                    + " guess. Set the variable.";
+            report(entry, entry.key(), /* fatal= */ false, subject + cause);
         }
-        if (INLINE_COMMENT.matcher(stripped).find()) {
-            return Optional.of(" includes the text after '#'. If that is a comment, move it to its own line.");
-        }
-        return SettingNames.isSecret(entry.key()) && !stripped.equals(entry.value())
-                ? Optional.of(" has leading or trailing whitespace, which becomes part of the value.")
-                : Optional.empty();
-    }
-
-    private void reportValue(Entry entry, boolean fatal, String cause) {
-        report(entry, entry.key(), fatal, "the value of " + entry.key() + cause);
     }
 
     private void report(Entry entry, String name, boolean fatal, String cause) {

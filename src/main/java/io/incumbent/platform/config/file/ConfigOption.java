@@ -1,45 +1,47 @@
 package io.incumbent.platform.config.file;
 
-import io.incumbent.platform.config.TextFile;
 import io.incumbent.platform.config.Utf8Environment;
 import io.quarkus.runtime.configuration.ConfigurationException;
-import io.smallrye.config.ConfigSourceContext;
-import io.smallrye.config.ConfigSourceFactory;
-import io.smallrye.config.PropertiesConfigSource;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.eclipse.microprofile.config.spi.ConfigSource;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Loads the file that {@code --config} specifies. Registered in {@code META-INF/services}.
+ * Reads the files that {@code --config} specifies.
  *
  * <p>It does not use {@code quarkus.config.locations}. A location that is set as a system property takes precedence
  * over environment variables, hides the user's own locations, and is ignored unless its name ends in .properties.
  */
-public final class ConfigOption implements ConfigSourceFactory {
+public final class ConfigOption {
 
-    /** The system property that holds the absolute path of the file. */
-    public static final String PROPERTY = "io.incumbent.config-file";
+    /** The system property that holds the absolute paths of the files. */
+    public static final String PROPERTY = "io.incumbent.config-files";
 
-    /** Below environment variables (300), and above {@code .env} (295) and all other files. */
-    private static final int ORDINAL = 298;
+    /** The only character that a path cannot contain. */
+    private static final String SEPARATOR = "\0";
+
+    private ConfigOption() {}
 
     /**
-     * Makes the file a configuration source of this process.
+     * Makes the files configuration sources of this process. A later file overrides an earlier one.
      *
-     * @throws ConfigurationException if the file does not exist or has an unsupported format
+     * @throws ConfigurationException if a file does not exist or has an unsupported format
      */
-    public static void set(Path file) {
-        setUnchecked(requireUsable(file));
+    public static void set(List<Path> files) {
+        files.forEach(ConfigOption::requireUsable);
+        setUnchecked(files);
     }
 
-    /** Like {@link #set}, but a problem with the file is reported only when the configuration is loaded. */
-    public static void setUnchecked(Path file) {
-        System.setProperty(PROPERTY, file.toAbsolutePath().toString());
+    /** Like {@link #set}, but a problem with a file is reported only when the configuration is loaded. */
+    public static void setUnchecked(List<Path> files) {
+        if (!files.isEmpty()) {
+            var paths = files.stream().map(file -> file.toAbsolutePath().toString());
+            System.setProperty(PROPERTY, paths.collect(Collectors.joining(SEPARATOR)));
+        }
     }
 
     private static Path requireUsable(Path file) {
@@ -56,12 +58,14 @@ public final class ConfigOption implements ConfigSourceFactory {
         return file;
     }
 
-    /** Returns the keys and values in the file, or an empty map if there is no {@code --config} option. */
+    /** Returns the keys and values in the files. */
     public static Map<String, String> entries() {
-        return read(Utf8Environment.variables()).map(ConfigFile::values).orElse(Map.of());
+        var entries = new HashMap<String, String>();
+        read(Utf8Environment.variables()).forEach(file -> entries.putAll(file.values()));
+        return entries;
     }
 
-    /** Returns the lines of the file's entries as they are written, or an empty list if there is no such file. */
+    /** Returns the lines of the files' entries as they are written. */
     public static List<String> lines() {
         return read(Utf8Environment.variables()).stream()
                 .flatMap(file -> file.entries().stream())
@@ -69,31 +73,22 @@ public final class ConfigOption implements ConfigSourceFactory {
                 .toList();
     }
 
-    @Override
-    public Iterable<ConfigSource> getConfigSources(ConfigSourceContext context) {
-        return read(Utf8Environment.variables()).map(ConfigOption::load).stream()
+    /** Returns a warning for each line of a {@code .env} file that a systemd unit would read differently. */
+    public static List<String> systemdWarnings() {
+        return read(Utf8Environment.variables()).stream()
+                .filter(ConfigFile::dotEnv)
+                .flatMap(file -> SystemdSyntax.findDifferences(file).stream())
                 .toList();
     }
 
-    static Optional<ConfigFile> read(Map<String, String> environment) {
-        return Optional.ofNullable(System.getProperty(PROPERTY))
+    /** Returns the files in the order of the command line. */
+    static List<ConfigFile> read(Map<String, String> environment) {
+        return Stream.ofNullable(System.getProperty(PROPERTY))
+                .flatMap(paths -> Stream.of(paths.split(SEPARATOR)))
                 .map(path -> requireUsable(Path.of(path)))
                 .map(path -> path.toString().endsWith(".env")
                         ? ConfigFile.readDotEnv(path, environment)
-                        : ConfigFile.readProperties(path));
-    }
-
-    static ConfigSource load(ConfigFile file) {
-        if (file.dotEnv()) {
-            return file.toEnvSource(ORDINAL);
-        }
-        try {
-            var source = new PropertiesConfigSource(file.path().toUri().toURL(), ORDINAL);
-            file.requireSettingsIn(source);
-            return source;
-        } catch (IOException e) {
-            throw new ConfigurationException(
-                    "Cannot read settings from %s (%s).".formatted(file.path(), TextFile.describe(e)), e);
-        }
+                        : ConfigFile.readProperties(path))
+                .toList();
     }
 }

@@ -1,117 +1,110 @@
 package io.incumbent.platform.config.file;
 
-import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.file.ConfigFile.Entry;
-import io.incumbent.platform.config.file.ConfigFile.Syntax;
+import io.incumbent.platform.config.file.Interpolation.InvalidValueException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .env} file like Docker Compose, without changing the meaning of a file that already works.
+ * Parses a {@code .env} file in the syntax of Docker Compose. Unlike in Compose, a reference to an unset variable is an
+ * error, because it may be a part of a password that contains a dollar sign.
  *
- * <p>Earlier versions read these files as properties files, in which quotes, {@code #} and {@code $} are ordinary
- * characters, for example in a password. The whole file is therefore read like Compose only if it has the
- * {@link #DIRECTIVE}, or a line that those versions rejected. Otherwise, {@link #supersedes} decides for each line.
+ * <p>An invalid line becomes an entry with an error. It may belong to another program, so {@link ConfigFileCheck}
+ * decides whether it prevents startup.
  */
 final class DotEnvFile {
 
-    /** Selects the Compose syntax. It is a comment, so that the file stays valid for other readers, such as systemd. */
-    static final String DIRECTIVE = "# syntax=compose";
+    private static final String NAME = "\\h*(?:export\\h+)?(?<name>[\\w.\\[\\]-]+)\\h*[=:]\\h*+";
+    private static final String SINGLE_QUOTED = "'(?<single>(?:[^'\\\\]++|\\\\.)*+)'";
+    private static final String DOUBLE_QUOTED = "\"(?<double>(?:[^\"\\\\]++|\\\\.)*+)\"";
+    private static final String COMMENT = "\\h*(?:#[^\\n]*)?";
+    private static final String QUOTED = "(?:" + SINGLE_QUOTED + "|" + DOUBLE_QUOTED + ")" + COMMENT;
+    private static final String UNQUOTED = "(?!['\"])(?<unquoted>[^\\n]*)";
 
-    private static final Pattern SETTING_LINE =
-            Pattern.compile("\\s*(?<export>export\\s+)?(?<name>[\\w.-]+)\\s*[=:]\\s*(?<value>.*)");
-    private static final Pattern QUOTED_OR_COMMENTED = Pattern.compile("([\"']).*\\1\\s*|.* #.*");
-    private static final Pattern NO_VALUE = Pattern.compile("\\h*(#.*|(export\\h+)?[\\w.-]*\\h*)");
+    /** Matches {@code NAME=value}. A quoted value can span several lines. */
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile(NAME + "(?:" + QUOTED + "|" + UNQUOTED + ")(?=\\n|\\z)", Pattern.DOTALL);
 
-    /** Matches text in which every dollar sign starts a variable reference, and that has no backslash. */
-    private static final Pattern REFERENCES = Pattern.compile("(?:[^$\\\\]|\\$[{A-Za-z])*+");
+    /** Matches a blank line, a comment, or a name without a value. */
+    private static final Pattern NO_ASSIGNMENT = Pattern.compile("\\h*(#.*|(export\\h+)?[\\w.-]*\\h*)");
 
-    /** Like {@link #REFERENCES}, for secrets and free text. Requires braces, and forbids quotes, # and whitespace. */
-    private static final Pattern BRACED_REFERENCES = Pattern.compile("(?:[^$\\\\'\"#\\s]|\\$\\{\\w+(?:}|:[-?]))*+");
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(0[0-3][0-7]{2}|[abfnrtv$\"\\\\])");
 
     private DotEnvFile() {}
 
     static List<Entry> parse(List<String> lines, Map<String, String> environment) {
-        boolean wholeFileIsCompose =
-                lines.stream().anyMatch(line -> line.strip().equals(DIRECTIVE) || wasRejected(line, environment));
-        var variables = new HashMap<String, String>();
         var entries = new ArrayList<Entry>();
+        var earlier = new HashMap<String, Entry>();
+        var interpolation = new Interpolation(
+                name -> Optional.ofNullable(environment.get(name)).or(() -> valueOf(earlier, name)));
         for (int start = 0; start < lines.size(); ) {
-            var rest = lines.subList(start, lines.size());
-            var assignment = Assignment.parse(
-                    rest, name -> Optional.ofNullable(environment.getOrDefault(name, variables.get(name))));
-            var entry = wholeFileIsCompose
-                    ? composeEntry(start + 1, rest, assignment)
-                    : propertiesOrComposeEntry(start + 1, rest, assignment);
-            if (entry.isEmpty()) {
+            if (NO_ASSIGNMENT.matcher(lines.get(start)).matches()) {
                 start++;
                 continue;
             }
-            entries.add(entry.get());
-            variables.put(entry.get().key(), entry.get().value());
-            start += entry.get().lines().size();
+            var entry = parseEntry(start + 1, lines.subList(start, lines.size()), interpolation);
+            entries.add(entry);
+            earlier.put(entry.key(), entry);
+            start += entry.lines().size();
         }
         return entries;
     }
 
-    /** Returns whether earlier versions rejected the line. They checked only settings that the environment lacked. */
-    private static boolean wasRejected(String line, Map<String, String> environment) {
-        var setting = SETTING_LINE.matcher(line);
-        if (!setting.matches()) {
-            return false;
+    /** Returns the value of an earlier entry. If that entry is invalid, so is every value that refers to it. */
+    private static Optional<String> valueOf(Map<String, Entry> earlier, String name) {
+        var entry = earlier.get(name);
+        if (entry != null && entry.error().isPresent()) {
+            throw new InvalidValueException("uses the value on line %d, which %s"
+                    .formatted(entry.lineNumber(), entry.error().get()));
         }
-        var name = setting.group("name");
-        if (environment.containsKey(name) || !(SettingNames.isKey(name) || SettingNames.isVariable(name))) {
-            return false;
-        }
-        // Quotes and comments were accepted only in secrets and free text, where they can be part of the value.
-        return setting.group("export") != null
-                || (QUOTED_OR_COMMENTED.matcher(setting.group("value")).matches() && !SettingNames.isLiteral(name));
+        return Optional.ofNullable(entry).map(Entry::value);
     }
 
-    private static Optional<Entry> composeEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
-        if (assignment.isPresent()) {
-            var found = assignment.get();
-            var syntax = found.usesUnsetVariable() ? Syntax.COMPOSE_WITH_UNSET_VARIABLE : Syntax.COMPOSE;
-            return Optional.of(new Entry(lineNumber, found.lines(), found.name(), found.value(), syntax));
+    /** Parses the assignment that starts on the first of the remaining lines. */
+    private static Entry parseEntry(int lineNumber, List<String> rest, Interpolation interpolation) {
+        var assignment = ASSIGNMENT.matcher(String.join("\n", rest));
+        if (!assignment.lookingAt()) {
+            var error = "is not written as NAME=value, or has unbalanced quotes. Put the value in single quotes, and"
+                    + " write a single quote in it as \\'.";
+            var name = ConfigFileCheck.intendedName(rest.getFirst());
+            return new Entry(lineNumber, rest.subList(0, 1), name, "", Optional.of(error));
         }
-        var line = rest.getFirst();
-        return NO_VALUE.matcher(line).matches()
-                ? Optional.empty()
-                : Optional.of(
-                        new Entry(lineNumber, List.of(line), ConfigFileCheck.intendedName(line), "", Syntax.INVALID));
-    }
-
-    private static Optional<Entry> propertiesOrComposeEntry(
-            int lineNumber, List<String> rest, Optional<Assignment> assignment) {
+        var lines = assignment.group().lines().toList();
+        var name = assignment.group("name");
         try {
-            var property = ConfigFile.parseProperty(lineNumber, rest);
-            boolean useCompose =
-                    property.isPresent() && assignment.isPresent() && supersedes(assignment.get(), property.get());
-            if (!useCompose) {
-                return property;
-            }
-        } catch (IllegalArgumentException _) {
-            // The line is not valid in a properties file, so only the syntax of Compose can apply.
+            return new Entry(lineNumber, lines, name, parseValue(assignment, interpolation), Optional.empty());
+        } catch (InvalidValueException e) {
+            return new Entry(lineNumber, lines, name, "", Optional.ofNullable(e.getMessage()));
         }
-        return composeEntry(lineNumber, rest, assignment);
     }
 
-    /**
-     * Returns whether to read a line like Compose rather than as a property. That is safe if both give the same value,
-     * if the line starts with {@code export}, or if its only special syntax is references to variables that are set.
-     */
-    private static boolean supersedes(Assignment assignment, Entry property) {
-        // The names differ for "export NAME=value", in which a properties file sees the key "export".
-        if (!assignment.name().equals(property.key()) || assignment.value().equals(property.value())) {
-            return true;
+    private static String parseValue(Matcher assignment, Interpolation interpolation) {
+        if (assignment.group("single") != null) {
+            return assignment.group("single").replace("\\'", "'");
         }
-        var onlyReferences = SettingNames.isLiteral(assignment.name()) ? BRACED_REFERENCES : REFERENCES;
-        return !assignment.usesUnsetVariable()
-                && onlyReferences.matcher(assignment.text()).matches();
+        if (assignment.group("double") != null) {
+            return interpolation.apply(
+                    ESCAPE.matcher(assignment.group("double")).replaceAll(DotEnvFile::unescape));
+        }
+        var withoutComment = assignment.group("unquoted").split(" #", 2)[0];
+        return interpolation.apply(withoutComment.replaceFirst("\\h+\\z", ""));
+    }
+
+    private static String unescape(MatchResult escape) {
+        var code = escape.group(1);
+        return Matcher.quoteReplacement(
+                switch (code.charAt(0)) {
+                    case '0' -> Character.toString(Integer.parseInt(code, 8));
+                    case 'a' -> "\007";
+                    case 'v' -> "\013";
+                    case '$' -> "$$"; // The interpolation turns this into one dollar sign.
+                    default -> escape.group().translateEscapes();
+                });
     }
 }

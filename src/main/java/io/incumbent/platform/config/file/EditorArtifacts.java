@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
 
-    /** Runs directly on the sources, so that profiles, aliases and expressions all see the corrected keys. */
+    /** Runs directly on the sources, so that profiles and expressions see the corrected keys. */
     private static final int PRIORITY = 100;
 
     @Override
@@ -46,12 +46,8 @@ public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
                 return value;
             }
             var text = value.getValue();
-            var stripped = isFromFile(value) ? TextFile.strip(text) : stripWindowsLineEnd(text);
-            return stripped.equals(text) || SettingNames.isLiteral(name) ? value : value.withValue(stripped);
-        }
-
-        private static String stripWindowsLineEnd(String text) {
-            return text.endsWith("\r") ? text.stripTrailing() : text;
+            boolean shouldTrim = (isFromFile(value) || text.endsWith("\r")) && !text.equals(text.strip());
+            return shouldTrim && !SettingNames.isLiteral(name) ? value.withValue(text.strip()) : value;
         }
 
         @Override

@@ -14,16 +14,25 @@ final class Interpolation {
     private static final Pattern REFERENCE = Pattern.compile("\\$([${]|[A-Za-z_]\\w*)");
     private static final Pattern EXPRESSION =
             Pattern.compile("(?<name>[A-Za-z_]\\w*)(?:(?<colon>:?)(?<operator>[-+?])(?<operand>.*))?");
+    private static final String LITERAL_ADVICE = "If '$' is part of the value, put the value in single quotes.";
+
+    /** The message completes the sentence "the value ...". It quotes no part of the value, which may be a secret. */
+    static final class InvalidValueException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        InvalidValueException(String message) {
+            super(message);
+        }
+    }
 
     private final Function<String, Optional<String>> variables;
-    private boolean usedUnsetVariable;
 
     Interpolation(Function<String, Optional<String>> variables) {
         this.variables = variables;
     }
 
-    /** Returns empty if an expression is malformed, or requires a variable that is not set. */
-    Optional<String> apply(String text) {
+    /** @throws InvalidValueException if an expression is malformed, or needs a variable that is not set */
+    String apply(String text) {
         var result = new StringBuilder();
         var reference = REFERENCE.matcher(text);
         int position = 0;
@@ -33,48 +42,38 @@ final class Interpolation {
             var token = reference.group(1);
             if (token.equals("{")) {
                 int end = closingBrace(text, position);
-                var value = end < 0 ? Optional.<String>empty() : evaluate(text.substring(position, end));
-                if (value.isEmpty()) {
-                    return Optional.empty();
-                }
-                result.append(value.get());
+                result.append(evaluate(text.substring(position, end)));
                 position = end + 1;
             } else {
-                result.append(token.equals("$") ? token : valueOrEmpty(token));
+                result.append(token.equals("$") ? token : evaluate(token));
             }
         }
-        return Optional.of(result.append(text, position, text.length()).toString());
+        return result.append(text, position, text.length()).toString();
     }
 
-    boolean usedUnsetVariable() {
-        return usedUnsetVariable;
-    }
-
-    private Optional<String> evaluate(String text) {
+    private String evaluate(String text) {
         var expression = EXPRESSION.matcher(text);
         if (!expression.matches()) {
-            return Optional.empty();
-        }
-        if (expression.group("operator") == null) {
-            return Optional.of(valueOrEmpty(text));
+            throw malformed();
         }
         var value = variables
                 .apply(expression.group("name"))
-                .filter(found -> !found.isEmpty() || expression.group("colon").isEmpty());
+                .filter(found -> !found.isEmpty() || !":".equals(expression.group("colon")));
         return switch (expression.group("operator")) {
-            case "-" -> value.or(() -> apply(expression.group("operand")));
-            case "+" -> value.isPresent() ? apply(expression.group("operand")) : Optional.of("");
-            default -> value; // The operator ? fails if the variable is unset. Its error message is not used.
+            case "-" -> value.orElseGet(() -> apply(expression.group("operand")));
+            case "+" -> value.isPresent() ? apply(expression.group("operand")) : "";
+            // The error message after the operator ? is not used.
+            case null, default ->
+                value.orElseThrow(() -> new InvalidValueException(
+                        "refers to a variable that is not set. Set the variable. " + LITERAL_ADVICE));
         };
     }
 
-    private String valueOrEmpty(String name) {
-        var value = variables.apply(name);
-        usedUnsetVariable |= value.isEmpty();
-        return value.orElse("");
+    private static InvalidValueException malformed() {
+        return new InvalidValueException("has an invalid ${...} expression. " + LITERAL_ADVICE);
     }
 
-    /** Returns the index of the brace that closes the one before {@code start}, or -1 if there is none. */
+    /** Returns the index of the brace that closes the one before {@code start}. */
     private static int closingBrace(String text, int start) {
         int depth = 1;
         for (int i = start; i < text.length(); i++) {
@@ -84,6 +83,6 @@ final class Interpolation {
                 return i;
             }
         }
-        return -1;
+        throw malformed();
     }
 }

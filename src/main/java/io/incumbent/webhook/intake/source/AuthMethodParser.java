@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake.source;
 
 import io.incumbent.platform.config.ConfigRules;
+import io.incumbent.platform.logging.Log;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.signature.Secrets;
@@ -18,12 +19,28 @@ import java.util.stream.Stream;
 /** Parses the authentication settings of a source, and rejects those that would not protect it. */
 record AuthMethodParser(SourceSettings settings, Provider provider) {
 
+    private static final Log LOG = Log.of(AuthMethodParser.class);
+
     AuthMethod parse() {
+        if (provider.kind() != Provider.Kind.NONE) {
+            settings.text("secret").ifPresent(this::checkSingleSecret);
+        }
         return switch (provider.kind()) {
             case HMAC -> parseSignature();
             case TOKEN -> parseToken();
             case NONE -> new AuthMethod.None();
         };
+    }
+
+    /** A secret that the user has chosen may contain a comma, so only an unmistakable list is an error. */
+    private void checkSingleSecret(String secret) {
+        var advice = " To accept several secrets, list them in " + settings.key("secrets") + " instead.";
+        if (secret.matches(".*, *whsec_.*")) {
+            throw settings.invalid("secret", "contains a list, but takes only one secret." + advice);
+        }
+        if (secret.contains(",")) {
+            LOG.warn(settings.key("secret") + " contains a comma, which is read as a part of the secret." + advice);
+        }
     }
 
     /** Returns the values of the {@code secret} and {@code secrets} settings. */

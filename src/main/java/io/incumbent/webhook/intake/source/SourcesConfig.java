@@ -38,7 +38,7 @@ public interface SourcesConfig {
          */
         Optional<String> secret();
 
-        /** A list of secrets, any of which is accepted. */
+        /** A comma-separated list of secrets, any of which is accepted, such as {@code old,new} during a rotation. */
         Optional<List<String>> secrets();
 
         /**

@@ -60,12 +60,12 @@ class RedisCredentialsTest {
     }
 
     @Test
-    void ignoresUsernameWithoutPasswordInAddress() throws Exception {
-        try (var server = RedisServer.start("--requirepass", "secret")) {
-            var options = new RedisOptions().setConnectionString("redis://unknown@127.0.0.1:" + server.port());
-            var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword("secret"));
+    void logsInAsUserInAddressWithPasswordFromSettings() throws Exception {
+        try (var server = RedisServer.start("--user", "app", "on", ">secret", "+@all")) {
+            var options = new RedisOptions().setConnectionString("redis://app@127.0.0.1:" + server.port());
+            var client = ClientOptions.createClient(vertx, options, () -> new RedisCredentials("other", "secret"));
 
-            assertThat(send(client, Request.cmd(Command.ACL).arg("WHOAMI"))).isEqualTo("default");
+            assertThat(send(client, Request.cmd(Command.ACL).arg("WHOAMI"))).isEqualTo("app");
         }
     }
 

@@ -13,7 +13,8 @@ import io.incumbent.stores.Ports;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisSentinel;
 import io.incumbent.stores.RedisServer;
-import io.quarkus.redis.runtime.client.VertxRedisClientFactory;
+import io.smallrye.config.EnvConfigSource;
+import io.smallrye.config.SmallRyeConfigBuilder;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.PemTrustOptions;
@@ -27,12 +28,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.eclipse.microprofile.config.Config;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -225,23 +226,24 @@ class RedisTlsTest {
     }
 
     @Test
-    void usesQuarkusCaDespiteTrustAll() throws Exception {
-        useOnlyQuarkusSettings();
-        server.withClient(redis -> redis.configSet("tls-auth-clients", "no"));
-        var otherCa = TestCa.create(directory, "other").certificate().toString();
-        network.setTrustAll(true).setTrustOptions(new PemTrustOptions().addCertPath(otherCa));
+    void rejectsQuarkusTlsSettingsExceptNamedConfiguration() {
+        RedisTls.rejectUnsupportedSettings(withVariable("QUARKUS_REDIS_TLS_CONFIGURATION_NAME"));
 
-        assertThat(RedisFailure.of(catchThrowable(() -> ping(connect()))))
-                .isEqualTo(RedisFailure.CERTIFICATE_UNTRUSTED);
+        assertThatThrownBy(() -> RedisTls.rejectUnsupportedSettings(withVariable("QUARKUS_REDIS_TLS_TRUST_ALL")))
+                .hasMessageContainingAll("quarkus.redis.tls.trust", "incumbent.redis.ca");
+    }
+
+    private static Config withVariable(String name) {
+        return new SmallRyeConfigBuilder()
+                .withSources(new EnvConfigSource(Map.of(name, "true"), EnvConfigSource.ORDINAL))
+                .build();
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             redis://h          | incumbent.redis.verify-hostname=true               | despite incumbent.redis.verify
-            redis://h          | quarkus.redis.tls.trust-certificate-pem.certs=ca   | despite quarkus.redis.tls.*
             redis://h          | incumbent.redis.hosts=rediss://h                   | address in quarkus.redis.hosts
             redis://h?ssl=true | incumbent.redis.verify-hostname=false              | TLS parameters
-            rediss://h         | quarkus.redis.tls.trust-certificate-jks.path=ca    | is not enabled
             """)
     void warnsAboutSettingWithoutEffect(String address, String setting, String expected) {
         useOnlyQuarkusSettings();
@@ -290,10 +292,7 @@ class RedisTlsTest {
 
     private RedisOptions configure(List<String> addresses) {
         var options = new RedisOptions().setEndpoints(addresses).setNetClientOptions(new NetClientOptions(network));
-        var quarkus = TestConfig.of(io.quarkus.redis.runtime.client.config.RedisConfig.class, settings);
-        var legacy = Objects.requireNonNull(quarkus.clients().get(VertxRedisClientFactory.DEFAULT_CLIENT))
-                .tls();
-        RedisTls.configure(options, config(), legacy, Optional.empty(), vertx);
+        RedisTls.configure(options, config(), Optional.empty(), vertx);
         return options;
     }
 

@@ -73,7 +73,7 @@ class SentinelClientTest {
             :SECRET@HOST/2                     | ''    | wrong  | true  | default | 2
             :SECRET@HOST?db=3                  | ''    | ''     | false | default | 3
             app:SECRET@HOST/2?client=worker    | wrong | wrong  | true  | app     | 2
-            ignored@HOST?client=two%20words    | ''    | SECRET | true  | default | 0
+            app@HOST?client=two%20words        | ''    | SECRET | true  | app     | 0
             HOST?user=app&db=3&password=SECRET | ''    | ''     | true  | app     | 3
             HOST?user=app                      | ''    | SECRET | true  | app     | 0
             HOST/2                             | app   | SECRET | true  | app     | 2
@@ -107,6 +107,7 @@ class SentinelClientTest {
         assertThat(ipv6.primary("::1", 7)).isEqualTo("rediss://app:secret@[::1]:7/2");
 
         var unix = new SentinelAddress("unix:///run/sentinel.sock?db=2&password=secret");
+        assertThat(unix.withCredentials()).isEqualTo("unix:///run/sentinel.sock?password=secret");
         assertThat(unix.withoutCredentials()).isEqualTo("unix:///run/sentinel.sock");
         assertThat(unix.primary("redis", 7)).isEqualTo("redis://redis:7?db=2&password=secret");
     }

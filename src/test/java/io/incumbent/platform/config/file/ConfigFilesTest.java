@@ -1,10 +1,11 @@
 package io.incumbent.platform.config.file;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -32,9 +33,9 @@ class ConfigFilesTest {
             strings = {
                 "\uFEFFincumbent.election.group=orders\r\n",
                 "\uFEFF%staging.incumbent.election.group=orders\nincumbent.election.group=other",
-                "\uFEFF# incumbent.election.group=old\r\nincumbent.election.group : orders \u00A0\u200B\r\n",
+                "\uFEFF# incumbent.election.group=old\r\nincumbent.election.group : orders \t\r\n",
                 "incumbent.election.group=orders\nincumbent.election.group=orders\n;incumbent.election.group=old",
-                "incumbent.election.group=ord\\\n  ers\nincumbent.election.heartbeat=1s",
+                "incumbent.election.group=ord\\\n  ers\nincumbent.election.ttl=9s",
                 "INCUMBENT_NAME=orders\nincumbent.election.group=${INCUMBENT_NAME}\nother.key=\"a\"\nother.key=b",
                 "incumbent.election.group=orders\nincumbent.schedules.\"a.b\".body=\"text # 1\""
             })
@@ -80,6 +81,7 @@ class ConfigFilesTest {
             INCUMBENT_ELECTION_GROUP=hunter2                     | Did you mean incumbent.election.group?
             incumbent.election.renewInterval=hunter2             | Did you mean incumbent.election.renew-interval?
             incumbant.election.group=hunter2                     | Did you mean incumbent.election.group?
+            incumbent.election.heartbeat=hunter2                 | unknown setting incumbent.election.heartbeat
             incumbent.group=hunter2                              | Did you mean incumbent.election.group?
             QUARKUS_HTTP_PORT=hunter2                            | unknown setting QUARKUS_HTTP_PORT
             incumbent.database.passwordhunter2=                  | unknown setting.
@@ -87,8 +89,6 @@ class ConfigFilesTest {
             -Dincumbent.election.group=hunter2                   | the line must start with the key
             \u200Bincumbent.election.group=hunter2               | U+200B
             incumbent.database.password\u00A0=hunter2            | U+00A0
-            incumbent.election.group="hunter2"                   | begins and ends with quotes
-            incumbent.election.group=hunter2 # production        | If that is a comment
             incumbent.election.ttl=hunter2                       | already set to a different value on line 1
             incumbent:~  election:~    group: hunter2            | YAML
             other=hunter2\\~incumbent.election.group=a           | the backslash at the end of the line
@@ -100,32 +100,33 @@ class ConfigFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void rejectsWideEncodings(String charset) throws IOException {
-        assertRejected(write(PROPERTIES, GROUP + "=hunter2", Charset.forName(charset)), "line 1: ", "Save it as UTF-8");
+    @CsvSource({PROPERTIES + ", UTF-16", PROPERTIES + ", ISO-8859-1", ".env, UTF-16LE"})
+    void rejectsFileThatIsNotUtf8(String name, Charset charset) throws IOException {
+        assertRejected(write(name, "incumbent.database.password=hunter2ü", charset), "save the file as UTF-8");
     }
 
     @Test
     void rejectsCarriageReturnAsLineEnding() throws IOException {
-        assertRejected(write(PROPERTIES, "a=b\r" + GROUP + "=hunter2\r"), "line 2: ", "line endings");
+        assertRejected(write(PROPERTIES, "a=b\r" + GROUP + "=hunter2\r"), "line endings");
     }
 
+    /** Quarkus reads a properties file with the parser of SmallRye Config, which keeps the mark in the first key. */
     @Test
-    void acceptsLatin1OnlyInComments() throws IOException {
-        write(PROPERTIES, "# Jürgen\n" + GROUP + "=orders", ISO_8859_1);
-        assertReadsGroup();
-        assertRejected(write(PROPERTIES, "incumbent.database.password=hunter2ü", ISO_8859_1), "not valid UTF-8");
+    void removesByteOrderMarkFromFileThatQuarkusLoads() throws IOException {
+        var url = write(PROPERTIES, "\uFEFF" + GROUP + "=orders \r\n").toUri().toURL();
+        var config = new SmallRyeConfigBuilder()
+                .withInterceptorFactories(new EditorArtifacts())
+                .withSources(new PropertiesConfigSource(url))
+                .build();
+
+        assertThat(config.getPropertyNames()).containsExactly(GROUP);
+        assertThat(config.getValue(GROUP, String.class)).isEqualTo("orders");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            config/application.properties | 'incumbent.database.password=hunter2 ' | trailing whitespace
-            config/application.properties | incumbent.database.password="hunter2"  | If they are not meant to be
-            config/application.properties | incumbent.database.password=hunter2 #1 | If that is a comment
-            .env                          | INCUMBENT_IMAGE=hunter2                | unknown setting INCUMBENT_IMAGE
             .env                          | INCUMBENT_GROUP=hunter2                | stop all instances
             config/application.properties | incumbent.signals.secrets=${hunter2}   | a variable that is not set
-            .env                          | INCUMBENT_PORT=hunter2                 | QUARKUS_HTTP_PORT
             """)
     void warnsAboutLineThatMayBeIntentional(String name, String line, String cause) throws IOException {
         var file = write(name, line);
@@ -151,47 +152,12 @@ class ConfigFilesTest {
         assertThat(load().setting("incumbent.database.password")).hasValue("secret ");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            config/application.yaml                | ~~incumbent.election.group: hunter2
-            config/application.properties.txt      | ~~incumbent.election.group=hunter2
-            config/application-staging.properties  | ~~incumbent.election.group=hunter2
-            application.properties                 | ~~incumbent.election.group=hunter2
-            .env.txt                               | ~~INCUMBENT_ELECTION_GROUP=hunter2
-            """)
-    void rejectsSettingInFileThatIsNeverRead(String name, String content) throws IOException {
-        assertRejected(write(name, content.replace('~', '\n')), "line 3: ", "does not read this file");
-    }
-
     @Test
     void reportsLocationsThatAreNotRead() throws IOException {
         environment.put(
                 "QUARKUS_CONFIG_LOCATIONS", directory.resolve("settings.conf").toString());
         assertThat(load().check()).singleElement().asString().contains("does not exist");
-        assertRejected(write("settings.conf", GROUP + "=hunter2"), "does not read this file");
-    }
-
-    @Test
-    void ignoresBackupsInactiveProfilesAndFilesOfOtherPrograms() throws IOException {
-        write(PROPERTIES, GROUP + "=orders");
-        write(PROPERTIES + ".bak", "incumbent.election.ttl=5s");
-        write("config/application-other.properties", "incumbent.election.ttl=5s");
-        write("application.yaml", "incumbent:\n  url: http://localhost:8080");
-        assertReadsGroup();
-    }
-
-    @Test
-    void warnsAboutSettingsInIgnoredWorkingDirectory() throws IOException {
-        var file = write(PROPERTIES, GROUP + "=orders");
-        var noDirectory = Path.of("/dev/null");
-        assertThat(new ConfigFiles(noDirectory, environment).checkIgnoredDirectory(directory))
-                .singleElement()
-                .asString()
-                .startsWith(file + ", line 1: " + GROUP + " is ignored");
-
-        environment.put("QUARKUS_CONFIG_LOCATIONS", file.toString());
-        assertThat(new ConfigFiles(noDirectory, environment).checkIgnoredDirectory(directory))
-                .isEmpty();
+        assertRejected(write("settings.conf", GROUP + "=hunter2"), "only .properties files");
     }
 
     @Test

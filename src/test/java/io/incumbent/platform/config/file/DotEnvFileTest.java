@@ -3,7 +3,6 @@ package io.incumbent.platform.config.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.platform.config.SettingNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ class DotEnvFileTest {
             ${HOST:?required}${EMPTY?required}      | db
             """)
     void readsValueLikeDockerCompose(String text, String value) throws IOException {
-        var files = load("# syntax=compose~HOST=file~export LOCAL: local~INCUMBENT_DATABASE_PASSWORD = " + text);
+        var files = load("HOST=file~export LOCAL: local~INCUMBENT_DATABASE_PASSWORD = " + text);
 
         assertThat(files.check()).isEmpty();
         assertThat(files.setting(PASSWORD)).hasValue(value.replace('~', '\n'));
@@ -59,7 +58,7 @@ class DotEnvFileTest {
                 "INCUMBENT_DATABASE_URL=postgres://db # production",
                 "export INCUMBENT_DATABASE_URL=postgres://db"
             })
-    void usesComposeSyntaxThroughoutFileThatEarlierVersionsRejected(String line) throws IOException {
+    void readsQuotesCommentsAndExport(String line) throws IOException {
         var files = load(line + "~INCUMBENT_DATABASE_PASSWORD=\"hunter2\"\r~");
 
         assertThat(files.check()).isEmpty();
@@ -69,84 +68,74 @@ class DotEnvFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            incumbent.database.password | "hunter2"                   | "hunter2"
-            incumbent.database.password | 'hunter2                    | 'hunter2
-            incumbent.database.password | hunter2 #1                  | hunter2 #1
-            incumbent.database.password | `hunter2 `                  | `hunter2 `
-            incumbent.database.password | a$hunter2                   | a$hunter2
-            incumbent.database.password | hunter2$HOST                | hunter2$HOST
-            incumbent.database.password | hunter2\\\\x                | hunter2\\x
-            incumbent.database.url      | postgres://u:hunter2$$@db   | postgres://u:hunter2$$@db
-            incumbent.database.url      | postgres://u:a$hunter2@db   | postgres://u:a$hunter2@db
-            incumbent.database.url      | postgres://${UNSET:hunter2} | postgres://hunter2
-            incumbent.schedules.a.body  | "hunter2"                   | "hunter2"
+            a$hunter2          | not set
+            "a${hunter2}"      | not set
+            ${EMPTY:?hunter2}  | not set
+            ${OTHER:-hunter2}  | line 1, which refers to a variable that is not set
+            ${hunter2          | invalid ${...} expression
+            ${a:hunter2}       | invalid ${...} expression
+            "hunter2           | unbalanced quotes
+            'a'hunter2         | unbalanced quotes
             """)
-    void keepsMeaningOfValueThatWorkedInEarlierVersions(String key, String text, String value) throws IOException {
-        var files = load("OTHER=\"unrelated\"~" + SettingNames.toVariable(key) + "=" + text);
+    void rejectsInvalidValueWithoutShowingIt(String text, String cause) throws IOException {
+        var files = load("OTHER=a$hunter2~INCUMBENT_DATABASE_PASSWORD=" + text);
 
-        assertThat(files.setting(key)).hasValue(value);
-        assertThat(files.check())
-                .singleElement()
-                .asString()
-                .contains(".env, line 2: ", "Docker Compose", "# syntax=compose")
-                .doesNotContain("hunter2", "Remove");
-    }
-
-    @Test
-    void keepsMeaningOfVariableThatSettingRefersTo() throws IOException {
-        var files = load("PASS=a$b~INCUMBENT_DATABASE_URL=postgres://u:${PASS}@db");
-
-        assertThat(files.setting(URL)).hasValue("postgres://u:a$b@db");
-        assertThat(files.check()).singleElement().asString().contains("line 1: the value of PASS ");
-    }
-
-    /** Earlier versions did not reject a line whose variable is set in the environment. */
-    @Test
-    void overriddenLineDoesNotChangeMeaningOfOthers() throws IOException {
-        environment.put("INCUMBENT_DATABASE_URL", "postgres://db");
-
-        assertThat(load("INCUMBENT_DATABASE_URL=\"x\"~INCUMBENT_DATABASE_PASSWORD=a$b")
-                        .setting(PASSWORD))
-                .hasValue("a$b");
+        assertThatThrownBy(files::check)
+                .hasMessageContainingAll(".env, line 2: ", cause, "single quotes")
+                .hasMessageNotContaining("hunter2");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            incumbent.database.url      | postgres://$HOST:${PORT:-5432} | postgres://db:5432
-            incumbent.database.password | ${HOST}                        | db
-            quarkus.http.port           | "8081" # public                | 8081
-            """)
-    void usesComposeSyntaxForValueThatHadNoOtherUsefulMeaning(String key, String text, String value)
-            throws IOException {
-        var files = load("FOLDER=C:\\users~" + SettingNames.toVariable(key) + "=" + text);
-
-        assertThat(files.check()).isEmpty();
-        assertThat(files.setting(key)).hasValue(value);
+    @ValueSource(
+            strings = {
+                "INCUMBENT_STOP_TIMEOUT",
+                "INCUMBENT_ELECTION_HEARTBEAT",
+                "incumbent.ledger.timeout",
+                "INCUMBENT_SOURCES_SHOP_SECRETS_0"
+            })
+    void rejectsUnknownNameAsInEnvironment(String name) throws IOException {
+        assertThatThrownBy(load(name + "=hunter2")::check)
+                .hasMessageContaining(".env, line 1: unknown setting " + name)
+                .hasMessageNotContaining("hunter2");
     }
 
     @Test
-    void warnsAboutUnsetVariableWithoutNamingIt() throws IOException {
-        var files = load("export INCUMBENT_DATABASE_PASSWORD=a$hunter2");
-
-        assertThat(files.setting(PASSWORD)).hasValue("a");
-        assertThat(files.check())
-                .singleElement()
-                .asString()
-                .contains("line 1: ", "not set", "single quotes")
-                .doesNotContain("hunter2");
+    void ignoresVariablesOfOtherPrograms() throws IOException {
+        assertThat(load("A=$UNSET~B=${~INCUMBENT_PORT=tcp://10.0.0.1:80~INCUMBENT_TERM=1")
+                        .check())
+                .isEmpty();
     }
 
+    /** The expected results come from the parser of systemd 252. */
     @ParameterizedTest
-    @ValueSource(strings = {"\"hunter2", "'a'hunter2", "${hunter2", "${a:hunter2}", "${EMPTY:?hunter2}"})
-    void rejectsInvalidSetting(String text) throws IOException {
-        var files = load("OTHER=${~export INCUMBENT_DATABASE_PASSWORD=" + text);
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            A = a b#c$1"d"          | false
+            A='$HOST \\n #~b'      | false
+            A="a\\"\\\\\\$HOST\\x #" | false
+            ; A comment~A=a         | false
+            A='secret' # May        | true
+            A=secret # May          | true
+            export A=a              | true
+            A: a                    | true
+            a.b=a                   | true
+            A=$HOST                 | true
+            A="a$$b"                | true
+            A="a\\nb"               | true
+            A=C:\\users             | true
+            A='it\\'s'              | true
+            `# C:\\~A=a`            | true
+            \uFEFFA=a               | true
+            """)
+    void findsLineThatSystemdReadsDifferently(String content, boolean differs) throws IOException {
+        var file = Files.writeString(directory.resolve("a.env"), content.replace('~', '\n') + "\r\n");
 
-        assertThatThrownBy(files::check).hasMessageContaining(".env, line 2: ").hasMessageNotContaining("hunter2");
+        assertThat(SystemdSyntax.findDifferences(ConfigFile.readDotEnv(file, environment)))
+                .hasSize(differs ? 1 : 0);
     }
 
     @Test
     void ignoresVariableWithoutValueAndSettingInsideQuotes() throws IOException {
-        var files = load("# syntax=compose~INCUMBENT_DATABASE_URL~NOTE='a\\~INCUMBENT_DATABASE_URL=b'");
+        var files = load("INCUMBENT_DATABASE_URL~NOTE='a\\~INCUMBENT_DATABASE_URL=b'");
 
         assertThat(files.check()).isEmpty();
         assertThat(files.setting(URL)).isEmpty();

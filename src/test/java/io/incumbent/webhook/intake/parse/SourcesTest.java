@@ -312,6 +312,13 @@ class SourcesTest {
                 .isTrue();
     }
 
+    @Test
+    void rejectsListInSingleSecret() {
+        assertThatThrownBy(() -> parser(Map.of("scheme", "stripe", "secret", "whsec_hunter2,whsec_hunter3")))
+                .hasMessageContaining("incumbent.sources.s.secrets")
+                .hasMessageNotContaining("hunter");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "scheme, gihub, 'must be one of alertmanager, asana'",

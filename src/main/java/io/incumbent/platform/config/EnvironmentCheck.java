@@ -1,7 +1,5 @@
-package io.incumbent.app.startup;
+package io.incumbent.platform.config;
 
-import io.incumbent.platform.config.SettingNames;
-import io.incumbent.platform.config.Spelling;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +10,8 @@ import java.util.stream.Stream;
 /**
  * Detects environment variables that look like Incumbent settings but match no key. SmallRye Config rejects unknown
  * keys in files and on the command line, but ignores them in the environment, which is shared with other programs.
- * Without this check, a misspelled {@code INCUMBENT_ELECTION_TTL} would be silently ignored.
+ * Without this check, a misspelled {@code INCUMBENT_ELECTION_TTL} would be silently ignored. The same rules apply
+ * to the variables in a {@code .env} file.
  */
 public final class EnvironmentCheck {
 
@@ -31,28 +30,28 @@ public final class EnvironmentCheck {
     /** The Helm chart sets this only so that Kubernetes can insert the pod's address into other values. */
     private static final String POD_IP = "INCUMBENT_POD_IP";
 
-    private static final Pattern LIST_INDEX = Pattern.compile("_\\d+_?$");
-
-    /** Matches a schedule or source name in a variable. SmallRye Config supports only single-word names there. */
-    private static final Pattern SCHEDULE_OR_SOURCE_NAME =
-            Pattern.compile("(?<=^INCUMBENT_(SCHEDULES|SOURCES)_)[A-Za-z0-9]+(?=_)");
+    /** Matches a list element without the final underscore, which SmallRye Config ignores. */
+    private static final Pattern INCOMPLETE_LIST_INDEX = Pattern.compile("(?<list>\\w+)_\\d+");
 
     private EnvironmentCheck() {}
 
     /** Returns an error message for the first unknown variable. It omits the value, which may be a password. */
     public static Optional<String> findUnknownVariable(Map<String, String> environment) {
-        var known = Stream.concat(SettingNames.allKeys(), Stream.of(POD_IP))
-                .map(SettingNames::toVariable)
-                .toList();
         return names(environment)
-                .filter(name -> name.startsWith("INCUMBENT_"))
-                .filter(name -> !SET_BY_RUN_COMMAND.contains(name))
-                .filter(name -> !known.contains(name))
-                .filter(name -> !known.contains(LIST_INDEX.matcher(name).replaceFirst("")))
-                .filter(name ->
-                        !known.contains(SCHEDULE_OR_SOURCE_NAME.matcher(name).replaceFirst("*")))
+                .filter(EnvironmentCheck::isUnknown)
                 .findFirst()
                 .map(name -> "unknown setting " + name + " (value redacted). " + hint(name));
+    }
+
+    private static boolean isUnknown(String name) {
+        if (name.startsWith("incumbent.")) {
+            return !SettingNames.isKey(name) && !SettingNames.isVariable(SettingNames.toVariable(name));
+        }
+        if (!name.startsWith("INCUMBENT_") || SET_BY_RUN_COMMAND.contains(name) || name.equals(POD_IP)) {
+            return false;
+        }
+        return !SettingNames.isVariable(name)
+                || INCOMPLETE_LIST_INDEX.matcher(name).matches();
     }
 
     /**
@@ -68,8 +67,8 @@ public final class EnvironmentCheck {
     }
 
     /**
-     * Returns whether the name resembles a setting without being one, even if it has lowercase letters, dots, a profile
-     * or a typo in its prefix. A name that starts with {@code INCUMBENT_} is left to {@link #findUnknownVariable}.
+     * Returns whether the name resembles a setting without being one, even if it has lowercase letters, a profile or a
+     * typo in its prefix. A name with the exact prefix is left to {@link #findUnknownVariable}.
      */
     private static boolean isMisspelled(String name) {
         if (SettingNames.misspelledQuarkusKey(name).isPresent()) {
@@ -80,6 +79,7 @@ public final class EnvironmentCheck {
         boolean resemblesPrefix = words.length == 2 && Spelling.distance(words[0], "INCUMBENT") <= 1;
         return resemblesPrefix
                 && !name.startsWith("INCUMBENT_")
+                && !name.startsWith("incumbent.")
                 && !SettingNames.isKey(name)
                 && !SettingNames.isVariable(variable);
     }
@@ -94,6 +94,10 @@ public final class EnvironmentCheck {
     }
 
     private static String hint(String variable) {
+        var element = INCOMPLETE_LIST_INDEX.matcher(variable);
+        if (element.matches() && SettingNames.isVariable(variable)) {
+            return "Separate the elements of a list with commas, as in " + element.group("list") + "=first,second";
+        }
         if (variable.matches("INCUMBENT_(SCHEDULES|SOURCES)_.*")
                 && SettingNames.similarKey(variable).isEmpty()) {
             return "In this form, the name of a schedule or source can contain only letters and digits, as in"

@@ -1,9 +1,8 @@
-package io.incumbent.app.startup;
+package io.incumbent.platform.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.documentation.ConfigurationKeys;
-import io.incumbent.platform.config.ConfigKeys;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,11 +25,8 @@ class EnvironmentCheckTest {
         "INCUMBENT_TTL, INCUMBENT_ELECTION_TTL",
         "INCUMBENT_DATABASE_USER, INCUMBENT_DATABASE_USERNAME",
         "INCUMBENT_REDIS_PASSWORD, QUARKUS_REDIS_PASSWORD",
-        "INCUMBENT_REDIS_URL, INCUMBENT_REDIS_HOSTS",
-        "INCUMBENT_DB_PASSWORD, INCUMBENT_DATABASE_PASSWORD?",
-        "INCUMBENT_DB_URI, INCUMBENT_DATABASE_URL?",
-        "INCUMBENT_REDIS_PWD, QUARKUS_REDIS_PASSWORD?",
         "INCUMBENT_LOG_LEVEL, QUARKUS_LOG_LEVEL",
+        "incumbent.election.tll, incumbent.election.ttl?",
         "INCUMBENT_PORT, QUARKUS_HTTP_PORT"
     })
     void suggestsVariableThatContainsSameWords(String guess, String variable) {
@@ -50,7 +46,7 @@ class EnvironmentCheckTest {
     void acceptsKnownKeysAndUnrelatedVariables() {
         assertThat(EnvironmentCheck.findUnknownVariable(Map.of(
                         "INCUMBENT_ELECTION_CALL_TIMEOUT", "1s",
-                        "INCUMBENT_ELECTION_HEARTBEAT", "1s",
+                        "INCUMBENT_SOURCES_SHOP_SECRETS_0_", "a",
                         "INCUMBENT_SCHEDULES_REPORT_CRON", "0 6 * * *",
                         "incumbent.schedules.my-report.cron", "0 6 * * *",
                         "INCUMBENT_REDIS_HOSTS_0_", "redis://a:1",
@@ -60,6 +56,13 @@ class EnvironmentCheckTest {
                         "QUARKUS_HTTP_PORT", "1",
                         "PATH", "/bin")))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INCUMBENT_SIGNALS_SECRETS", "INCUMBENT_SOURCES_SHOP_SECRETS"})
+    void rejectsListElementThatWouldBeIgnored(String list) {
+        assertThat(EnvironmentCheck.findUnknownVariable(Map.of(list + "_0", "hunter2")))
+                .hasValueSatisfying(line -> assertThat(line).endsWith(list + "=first,second"));
     }
 
     /** SmallRye Config cannot map a variable with a multiword schedule name to a key, and would silently ignore it. */
@@ -78,7 +81,6 @@ class EnvironmentCheckTest {
         "INCUMBANT_ELECTION_TTL, INCUMBENT_ELECTION_TTL?",
         "QUARKUS_REDIS_PASWORD, QUARKUS_REDIS_PASSWORD?",
         "incumbent_election_tll, INCUMBENT_ELECTION_TTL?",
-        "incumbent.election.tll, incumbent.election.ttl?",
         "_PROD_INCUMBENT_ELECTION_TLL, INCUMBENT_ELECTION_TTL?"
     })
     void warnsAboutVariableThatIsIgnored(String name, String suggestion) {
