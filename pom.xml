@@ -179,6 +179,8 @@
     <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-security</artifactId></dependency>
     <!-- Verifies OpenID Connect and Kubernetes tokens. JwtVerifier explains why SmallRye JWT is not used. -->
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.7</version></dependency>
+    <!-- Measures the edit distance, to suggest the setting that a misspelled name stands for. -->
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId></dependency>
     <!-- Generates the software bill of materials during the build. Not used at run time. -->
     <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-cyclonedx</artifactId></dependency>
     <dependency>
