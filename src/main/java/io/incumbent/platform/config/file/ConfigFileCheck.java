@@ -182,10 +182,8 @@ final class ConfigFileCheck {
         var reference = REFERENCE.matcher(entry.value().strip());
         boolean isPropertiesSecret = !file.dotEnv() && SettingNames.isSecret(entry.key());
         if (isPropertiesSecret && reference.matches() && !isDefined.test(reference.group(1))) {
-            // This is only a warning, because a secret may contain any characters.
-            var cause = "refers to a variable that is not set, so the reference itself is the secret, which anyone can"
-                    + " guess. Set the variable.";
-            report(entry, entry.key(), /* fatal= */ false, subject + cause);
+            // The reference itself would be the secret, which anyone could guess.
+            report(entry, entry.key(), /* fatal= */ true, subject + "refers to a variable that is not set. Set it.");
         }
     }
 

@@ -92,6 +92,7 @@ class ConfigFilesTest {
             incumbent.election.ttl=hunter2                       | already set to a different value on line 1
             incumbent:~  election:~    group: hunter2            | YAML
             other=hunter2\\~incumbent.election.group=a           | the backslash at the end of the line
+            incumbent.signals.secrets=${hunter2}                 | a variable that is not set
             folder=C:\\users\\hunter2                            | malformed Unicode escape
             """)
     void rejectsLineThatWouldBeIgnoredOrMisread(String lines, String cause) throws IOException {
@@ -123,18 +124,14 @@ class ConfigFilesTest {
         assertThat(config.getValue(GROUP, String.class)).isEqualTo("orders");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            .env                          | INCUMBENT_GROUP=hunter2                | stop all instances
-            config/application.properties | incumbent.signals.secrets=${hunter2}   | a variable that is not set
-            """)
-    void warnsAboutLineThatMayBeIntentional(String name, String line, String cause) throws IOException {
-        var file = write(name, line);
+    @Test
+    void warnsAboutLineThatMayBeIntentional() throws IOException {
+        var file = write(".env", "INCUMBENT_GROUP=hunter2");
 
         assertThat(load().check())
                 .singleElement()
                 .asString()
-                .contains(file + ", line 1: ", cause)
+                .contains(file + ", line 1: ", "stop all instances")
                 .doesNotContain("hunter2");
     }
 
