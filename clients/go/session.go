@@ -40,12 +40,11 @@ type session struct {
 
 	overrunWarning *sync.Once // Replaced for each new term.
 
-	acceptsFailures bool  // Whether the instance supports FAILED.
-	acceptsClosing  bool  // Whether the instance supports CLOSING.
-	term            int64 // The latest term that was granted.
-	failed          bool  // The work has ended with a failure that is not reported yet.
-	mustAnnounce    bool  // The instance would take a closed connection for a crash.
-	shuttingDown    bool  // The cancellation of ctx has been handled.
+	acceptsClosing bool  // Whether the instance supports CLOSING.
+	term           int64 // The latest term that was granted.
+	failed         bool  // The work has ended with a failure that is not reported yet.
+	mustAnnounce   bool  // The instance would take a closed connection for a crash.
+	shuttingDown   bool  // The cancellation of ctx has been handled.
 }
 
 // run returns after the connection is closed. The instance takes that as proof that the work has ended.
@@ -77,9 +76,9 @@ func (s *session) run(path string, onError func(error)) {
 func (s *session) sendLastRequest() {
 	giveUpAt := time.Now().Add(detachTimeout)
 	switch {
-	case s.failed && s.acceptsFailures:
+	case s.failed:
 		_ = s.send(fmt.Sprintf("FAILED %d", s.term), giveUpAt)
-	case !s.failed && s.mustAnnounce:
+	case s.mustAnnounce:
 		_ = s.send(fmt.Sprintf("STOPPING %d", s.term), giveUpAt)
 	}
 }
@@ -95,24 +94,18 @@ func (s *session) converse() error {
 		return unexpected(response)
 	}
 	s.period, s.group = milliseconds(fields[1]), fields[2]
-	features := strings.Split(response, " ")[4:]
-	s.acceptsFailures = slices.Contains(features, "failures")
-	s.acceptsClosing = slices.Contains(features, "closing")
-	idleRequest := "IDLE"
-	if slices.Contains(features, "strict") {
-		idleRequest = "IDLE strict"
-	}
+	s.acceptsClosing = slices.Contains(strings.Split(response, " ")[4:], "closing")
 	for {
 		sentAt := time.Now()
 		switch {
 		case s.current != nil:
 			err = s.renew(s.current, sentAt)
-		case s.ctx.Err() != nil, s.failed && !s.acceptsFailures:
+		case s.ctx.Err() != nil:
 			err = errDetach
 		case s.failed:
 			err = s.reportFailure()
 		default:
-			err = s.requestTerm(idleRequest, sentAt)
+			err = s.requestTerm(sentAt)
 		}
 		if err == nil {
 			s.established = true
@@ -133,7 +126,8 @@ func (s *session) reportFailure() error {
 	return err
 }
 
-func (s *session) requestTerm(request string, sentAt time.Time) error {
+func (s *session) requestTerm(sentAt time.Time) error {
+	const request = "IDLE strict"
 	s.mustAnnounce = false
 	response, err := s.exchange(request)
 	if errors.Is(err, errDetach) {

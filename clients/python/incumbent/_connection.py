@@ -14,8 +14,6 @@ class Connection:
 
     def __init__(self, wakeup: Wakeup) -> None:
         self.woken = False  # Whether the instance has sent WAKE since the latest request.
-        self.accepts_failures = False  # Whether the instance supports FAILED.
-        self.accepts_strict = False  # Whether the instance supports IDLE strict.
         self.accepts_closing = False
         self.running_term: int | None = None  # A granted term whose stop has not been announced or confirmed.
         self._wakeup = wakeup

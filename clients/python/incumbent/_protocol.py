@@ -71,8 +71,7 @@ class ProtocolClient:
     def _send_last_request(self, connection: Connection) -> None:
         """Tells the instance how the work has ended. Sending nothing reports a crash."""
         if self._attachment.term is not None and self._attachment.term._failed:
-            if connection.accepts_failures:
-                connection.send(f"FAILED {self._attachment.term.number}")
+            connection.send(f"FAILED {self._attachment.term.number}")
         elif connection.running_term is not None and not self._attachment.has_crashed():
             connection.send(f"STOPPING {connection.running_term}")
 
@@ -82,10 +81,7 @@ class ProtocolClient:
         if attached is None:
             raise _unexpected(response)
         period, group = int(attached[1]) / 1000, attached[2]
-        features = response.split(" ")[4:]
-        connection.accepts_failures = "failures" in features
-        connection.accepts_strict = "strict" in features
-        connection.accepts_closing = "closing" in features
+        connection.accepts_closing = "closing" in response.split(" ")[4:]
         while True:
             # Read these in the opposite order of release(), so that a crash is never sent as STOPPING or IDLE.
             active = self._attachment.term is not None and self._attachment.term.active()
@@ -108,8 +104,6 @@ class ProtocolClient:
             self._await_next_request(connection, next_at)
 
     def _report_failure(self, connection: Connection, term: Term, period: float) -> None:
-        if not connection.accepts_failures:
-            raise _Detach
         self._attachment.term = connection.running_term = None
         response = self._exchange(connection, f"FAILED {term.number}", period)
         if response.partition(" ")[0] != "WAIT":
@@ -117,7 +111,7 @@ class ProtocolClient:
 
     def _request_term(self, connection: Connection, sent_at: float, period: float, group: str) -> Term | None:
         self._attachment.term = connection.running_term = None
-        response = self._exchange(connection, "IDLE strict" if connection.accepts_strict else "IDLE", period)
+        response = self._exchange(connection, "IDLE strict", period)
         if response.partition(" ")[0] == "WAIT":
             return None
         grant = _GRANT.fullmatch(response)
@@ -132,7 +126,7 @@ class ProtocolClient:
             connection.running_term = None
         closing = connection.accepts_closing and (self._attachment.closing or self._attachment.terminating)
         request = "WORKING" if active else "STOPPING"
-        if not active and term._failed and connection.accepts_failures:
+        if not active and term._failed:
             request = "FAILING"
         elif not active and closing:
             request = "CLOSING"

@@ -77,7 +77,7 @@ class ClientTest(unittest.TestCase):
     def attach(self, features="failures key=value"):
         peer = self.accept()
         peer.send(f"ATTACHED 1 600000 orders {features}")
-        self.assertEqual(peer.read(), "IDLE")
+        self.assertEqual(peer.read(), "IDLE strict")
         return peer
 
     def grant(self):

@@ -48,7 +48,7 @@ class AsyncioTest(ClientTest):
         peer = self.start_work(script)
         peer.reply("STOP 7 600000")
         self.assert_holds_term_during_cleanup(peer)
-        self.assertEqual(peer.reply_until_ended("STOP 7 600000"), "IDLE")
+        self.assertEqual(peer.reply_until_ended("STOP 7 600000"), "IDLE strict")
         peer.send("RUN 8 600000")
         self.assert_prints("working")
 
@@ -94,7 +94,7 @@ class AsyncioTest(ClientTest):
         self.proceed()
         self.assert_holds_term_during_cleanup(peer, "FAILING 7")
         self.assertEqual(peer.reply_until_ended("STOP 7 600000"), "FAILED 7")
-        self.assertEqual(peer.reply("WAIT"), "IDLE")
+        self.assertEqual(peer.reply("WAIT"), "IDLE strict")
 
     def test_thread_does_not_hide_the_failure_of_a_sibling_task(self):
         peer = self.start_work("""
@@ -129,7 +129,7 @@ class AsyncioTest(ClientTest):
                 await asyncio.Future()
             asyncio.run(serve(work))
         """)
-        self.assertEqual(peer.reply_until_ended("STOP 7 900"), "IDLE")
+        self.assertEqual(peer.reply_until_ended("STOP 7 900"), "IDLE strict")
 
     def test_work_that_has_seen_the_stop_is_canceled_when_the_instance_asks(self):
         peer = self.start_work("""
@@ -139,11 +139,11 @@ class AsyncioTest(ClientTest):
                 await asyncio.Future()
             asyncio.run(serve(work))
         """)
-        self.assertEqual(peer.reply_until_ended("STOP 7 600000 interrupt"), "IDLE")
+        self.assertEqual(peer.reply_until_ended("STOP 7 600000 interrupt"), "IDLE strict")
 
     def test_cancels_again_when_the_instance_asks(self):
         peer = self.start_work("asyncio.run(serve(work))")
-        self.assertEqual(peer.reply_until_ended("STOP 7 600000 interrupt"), "IDLE")
+        self.assertEqual(peer.reply_until_ended("STOP 7 600000 interrupt"), "IDLE strict")
 
     def test_announces_a_shutdown_before_the_server_leaves_the_block(self):
         self.launch(
@@ -180,7 +180,7 @@ class AsyncioTest(ClientTest):
         peer = self.start_work("asyncio.run(serve(work))")
         peer.reply("STOP 7 0")
         peer.send("STOP 7 0")
-        self.assertEqual(peer.read(), "IDLE")
+        self.assertEqual(peer.read(), "IDLE strict")
 
     def test_repeated_cancellation_of_the_block_does_not_interrupt_the_cleanup(self):
         peer = self.start_work("""

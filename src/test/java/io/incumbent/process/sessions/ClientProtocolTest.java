@@ -137,7 +137,7 @@ class ClientProtocolTest {
         var application = start(300, 0);
         try (var connection = accept()) {
             connection.send("RUN 7 150000\nWAKE");
-            while (!"IDLE".equals(connection.read())) {
+            while (!"IDLE strict".equals(connection.read())) {
                 connection.send("STOP 7 150000\nWAKE");
             }
 
@@ -158,7 +158,7 @@ class ClientProtocolTest {
 
             connection.send("RUN 7 1000\nWAKE");
 
-            for (var request = connection.read(); !"IDLE".equals(request); request = connection.read()) {
+            for (var request = connection.read(); !"IDLE strict".equals(request); request = connection.read()) {
                 assertThat(request).isEqualTo("STOPPING 7");
                 connection.send("RUN 7 600000");
             }
@@ -169,7 +169,7 @@ class ClientProtocolTest {
     @Test
     void reportsAFailureAfterTheWorkHasEndedAndRemainsACandidate() throws IOException {
         var application = start(100, 1);
-        try (var connection = new ScriptedSession(server, "orders failures strict")) {
+        try (var connection = accept()) {
             connection.send("RUN 7 600000");
 
             assertThat(connection.readAfterWork(7)).isEqualTo("FAILED 7");
@@ -182,25 +182,6 @@ class ClientProtocolTest {
     }
 
     @Test
-    void reattachesAfterAFailureIfTheInstanceDoesNotAcceptTheReport() throws IOException {
-        var application = start(100, 1);
-        // The name of the group is not a feature.
-        try (var connection = new ScriptedSession(server, "failures")) {
-            connection.send("RUN 7 600000");
-
-            assertThat(connection.readRemaining()).isSubsetOf("WORKING 7", "STOPPING 7");
-            assertThat(application.find("stopped", 7)).isPresent();
-        }
-        try (var connection = accept()) {
-            connection.send("RUN 8 600000");
-
-            assertThat(application.awaitEvent("step", 8).micros()
-                            - application.awaitEvent("step", 7).micros())
-                    .isGreaterThanOrEqualTo(1_000_000);
-        }
-    }
-
-    @Test
     void doesNotReportAnErrorAfterTheWorkWasToldToStop() throws IOException {
         var application = start(0, Integer.MAX_VALUE);
         try (var connection = accept()) {
@@ -209,7 +190,7 @@ class ClientProtocolTest {
 
             connection.send("STOP 7 600000");
 
-            assertThat(connection.readAfterWork(7)).isEqualTo("IDLE");
+            assertThat(connection.readAfterWork(7)).isEqualTo("IDLE strict");
         }
     }
 

@@ -29,7 +29,7 @@ final class ScriptedSession implements AutoCloseable {
         requests = new BufferedReader(Channels.newReader(channel, StandardCharsets.US_ASCII));
         assertThat(read()).isEqualTo("ATTACH 1");
         send("ATTACHED 1 " + period.toMillis() + " " + groupAndFeatures);
-        assertThat(read()).isEqualTo(groupAndFeatures.endsWith(" strict") ? "IDLE strict" : "IDLE");
+        assertThat(read()).isEqualTo("IDLE strict");
     }
 
     void send(String lines) throws IOException {

@@ -43,8 +43,6 @@ final class Conversation {
     private boolean awaitingResponse;
     private boolean woken;
 
-    private boolean acceptsFailures;
-    private boolean acceptsStrict;
     private boolean acceptsClosing;
     private long latestTerm;
 
@@ -102,9 +100,7 @@ final class Conversation {
     void sendLastRequest() {
         try {
             if (hasUnreportedFailure()) {
-                if (acceptsFailures) {
-                    send(Request.FAILED);
-                }
+                send(Request.FAILED);
             } else if (mustAnnounceStop) {
                 send(Request.STOPPING);
             }
@@ -122,7 +118,7 @@ final class Conversation {
             if (work.get().term().isActive()) {
                 return Request.WORKING;
             }
-            if (acceptsFailures && hasUnreportedFailure()) {
+            if (hasUnreportedFailure()) {
                 return Request.FAILING;
             }
             return acceptsClosing && (owner.isClosing() || JvmShutdown.isInProgress())
@@ -144,7 +140,7 @@ final class Conversation {
 
     private boolean shouldDetach(Request next) {
         if (next == Request.FAILED) {
-            return owner.isClosing() || !acceptsFailures;
+            return owner.isClosing();
         }
         return next == Request.IDLE && owner.isClosing() && !isGrantPossible();
     }
@@ -168,7 +164,7 @@ final class Conversation {
         channel.write(
                 switch (request) {
                     case ATTACH -> "ATTACH " + VERSION;
-                    case IDLE -> acceptsStrict ? "IDLE strict" : "IDLE";
+                    case IDLE -> "IDLE strict";
                     // A framework can close its health port and drain its requests before it closes the session.
                     case WORKING ->
                         "WORKING "
@@ -211,8 +207,6 @@ final class Conversation {
         period = message.duration(2);
         group = message.text(3);
         tasks.onAttached(message);
-        acceptsFailures = message.hasField(4, "failures");
-        acceptsStrict = message.hasField(4, "strict");
         acceptsClosing = message.hasField(4, "closing");
         stopTimeout = message.value(4, "stop-timeout")
                 .map(Long::parseLong)

@@ -120,7 +120,7 @@ class DiagnosticsTest {
                 assertThat(gate.run(() -> "ran")).isEmpty();
                 assertThat(log.matching("a listener of TermStarted has not returned"))
                         .hasSize(1);
-                peer.stop(7).send("STOP 7 0").expect("IDLE");
+                peer.stop(7).send("STOP 7 0").expect("IDLE strict");
             }
         }
     }

@@ -63,13 +63,13 @@ class ScheduledTasksTest {
     void failsOverOnceAndReportsTheMethodUntilItSucceeds() throws Exception {
         var tick = declare("tick", Options.UNSET);
         try (var peer = attach("failures tasks")) {
-            var first = grant(peer.expect(TASK).send("OK").expect("IDLE"), 7);
+            var first = grant(peer.expect(TASK).send("OK").expect("IDLE strict"), 7);
             fail(tick, 2);
             assertThat(first.isActive()).isTrue();
             fail(tick, 1);
             awaitEnd(peer, first).expect(TASK + " failing").send("OK").expect("FAILED 7");
 
-            var second = grant(peer.send("WAIT").send("WAKE").expect("IDLE"), 8);
+            var second = grant(peer.send("WAIT").send("WAKE").expect("IDLE strict"), 8);
             fail(tick, 7);
             peer.send("RUN 8 " + PERIOD).expect(TASK + " failing");
             tick.call(this, Optional::empty);
@@ -84,7 +84,7 @@ class ScheduledTasksTest {
     void failoverWaitsForOtherMethodsAndASuccessCancelsIt() throws Exception {
         var tick = declare("tick", Options.UNSET);
         try (var peer = attach("failures")) { // An instance without the feature gets no reports.
-            var term = grant(peer.expect("IDLE"), 7);
+            var term = grant(peer.expect("IDLE strict"), 7);
             whileAnotherMethodRuns(() -> {
                 fail(tick, 3);
                 tick.call(this, Optional::empty);
@@ -108,7 +108,7 @@ class ScheduledTasksTest {
         var request = declare("request", Options.UNSET);
         var explicit = declare("tick", 5);
         try (var peer = attach("failures tasks")) {
-            var term = grant(peer.expect("IDLE"), 7);
+            var term = grant(peer.expect("IDLE strict"), 7);
             fail(never, 6);
             fail(request, 6);
             fail(explicit, 4);
@@ -127,7 +127,7 @@ class ScheduledTasksTest {
                 assertThat(peer.read())
                         .matches("TASK \\S+OfTheProtocol-[0-9a-f]+")
                         .hasSize(105);
-                peer.send("OK").expect("IDLE");
+                peer.send("OK").expect("IDLE strict");
             }
         }
     }

@@ -99,7 +99,10 @@ class SessionTest {
             peer.send("RUN 7 " + PERIOD);
             assertThat(events.take()).isEqualTo("stop 7");
             String request = peer.read();
-            assertThat(request.equals(CLOSED) ? request : peer.read()).isEqualTo(CLOSED);
+            while (request.matches("(WORKING|FAILING) 7")) {
+                request = peer.send("STOP 7 " + PERIOD).read();
+            }
+            assertThat(request).isEqualTo("FAILED 7");
             assertThat(session.currentTerm()).isEmpty();
         }
     }
@@ -147,7 +150,7 @@ class SessionTest {
                     });
                 }
                 assertThat(Thread.interrupted()).isFalse();
-                peer.expect("IDLE");
+                peer.expect("IDLE strict");
                 assertThatThrownBy(Term::current).hasMessageContaining("No @LeaderOnly method");
             }
         }

@@ -230,7 +230,7 @@ class LeaderOnlyTest {
                         .run("--incumbent.application.socket=" + socket);
                 var instance = new ScriptedInstance(socket);
                 var peer = instance.acceptWith("failures tasks")) {
-            peer.expect(task).send("OK").expect("IDLE").send("RUN 7 " + PERIOD);
+            peer.expect(task).send("OK").expect("IDLE strict").send("RUN 7 " + PERIOD);
             var requests = new ArrayList<String>();
             for (var request = peer.read(); !request.equals("FAILED 7"); request = peer.read()) {
                 requests.add(request);
