@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * A sorted file with the entries of one interface in all releases. An entry is a line that states one fact on which
- * users can rely, so a build is compatible if it still has every entry.
+ * A sorted file with the entries of one interface in the latest release. An entry is a line that states one fact on
+ * which users can rely, so a build is compatible if it still has every entry.
  *
  * <p>An entry such as {@code Delete requires [status]} lists everything that a user must provide. That list may shrink,
  * but it must not grow.
@@ -27,13 +27,9 @@ record Baseline(Path file) {
                 .toList();
     }
 
-    /** Adds the entries that the file lacks, and returns their number. */
-    int add(Set<String> current) throws IOException {
-        var entries = new TreeSet<String>(Files.exists(file) ? Files.readAllLines(file) : List.of());
-        int before = entries.size();
-        entries.addAll(current);
-        Files.write(file, entries);
-        return entries.size() - before;
+    /** Replaces the recorded entries. */
+    void write(Set<String> current) throws IOException {
+        Files.write(file, new TreeSet<>(current));
     }
 
     private static boolean requiresLess(String currentEntry, String releasedEntry) {

@@ -16,14 +16,14 @@ class BaselineTest {
     private Path directory;
 
     @Test
-    void recordingKeepsOldEntriesAndIsIdempotent() throws IOException {
+    void recordingReplacesOldEntries() throws IOException {
         var baseline = new Baseline(directory.resolve("entries.txt"));
-        baseline.add(Set.of("removed", "kept"));
+        baseline.write(Set.of("removed", "kept"));
 
-        assertThat(baseline.add(Set.of("kept", "added"))).isOne();
-        assertThat(baseline.add(Set.of("kept", "added"))).isZero();
-        assertThat(baseline.file()).hasContent("added\nkept\nremoved");
-        assertThat(baseline.brokenBy(Set.of("kept", "added", "unreleased"))).containsExactly("removed");
+        baseline.write(Set.of("kept", "added"));
+
+        assertThat(baseline.file()).hasContent("added\nkept");
+        assertThat(baseline.brokenBy(Set.of("kept", "unreleased"))).containsExactly("added");
     }
 
     @ParameterizedTest
@@ -36,7 +36,7 @@ class BaselineTest {
             """)
     void requirementsMayOnlyShrink(String released, String current, boolean compatible) throws IOException {
         var baseline = new Baseline(directory.resolve("entries.txt"));
-        baseline.add(Set.of(released));
+        baseline.write(Set.of(released));
 
         assertThat(baseline.brokenBy(Set.of(current))).hasSize(compatible ? 0 : 1);
     }

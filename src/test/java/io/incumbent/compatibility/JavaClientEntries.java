@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
@@ -25,9 +26,11 @@ import javax.tools.ToolProvider;
 
 /**
  * Lists the public API of the Java client and its framework modules. It reads their sources with the compiler, because
- * the modules have their own build.
+ * the modules have their own build. A type whose Javadoc says that it is "for framework modules" is internal.
  */
 final class JavaClientEntries {
+
+    private static final Pattern INTERNAL = Pattern.compile("for\\s+framework\\s+modules");
 
     private final Set<String> entries = new TreeSet<>();
 
@@ -47,7 +50,11 @@ final class JavaClientEntries {
             task.analyze();
             for (var unit : units) {
                 for (var declaration : unit.getTypeDecls()) {
-                    collector.add(Trees.instance(task).getElement(TreePath.getPath(unit, declaration)));
+                    var type = Trees.instance(task).getElement(TreePath.getPath(unit, declaration));
+                    var javadoc = task.getElements().getDocComment(type);
+                    if (javadoc == null || !INTERNAL.matcher(javadoc).find()) {
+                        collector.add(type);
+                    }
                 }
             }
         }

@@ -3,7 +3,7 @@ package io.incumbent.compatibility;
 import java.util.EnumMap;
 import java.util.Set;
 
-/** Adds the interfaces of the checkout to their baselines. Run it with {@code make record-release}. */
+/** Replaces the baselines with the interfaces of the checkout. Run it with {@code make record-release}. */
 final class RecordRelease {
 
     private RecordRelease() {}
@@ -16,7 +16,9 @@ final class RecordRelease {
         }
         for (var entry : collected.entrySet()) {
             var baseline = entry.getKey().baseline();
-            System.out.printf("%s: %d added%n", baseline.file(), baseline.add(entry.getValue()));
+            baseline.write(entry.getValue());
+            System.out.printf(
+                    "%s: %d entries%n", baseline.file(), entry.getValue().size());
         }
     }
 }

@@ -46,7 +46,7 @@ enum ReleasedInterface {
     /** Returns the released entries that the checkout breaks, except for {@link IntentionalChanges}. */
     List<String> brokenEntries() throws Exception {
         return baseline().brokenBy(currentEntries()).stream()
-                .filter(entry -> !IntentionalChanges.includes(entry))
+                .filter(entry -> !IntentionalChanges.ENTRIES.contains(entry))
                 .toList();
     }
 

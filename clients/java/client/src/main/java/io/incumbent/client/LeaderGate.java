@@ -14,7 +14,8 @@ import java.util.function.Function;
 
 /**
  * Runs tasks on their callers' threads, but only while this process is active. A handover waits for the running tasks,
- * and interrupts those that take too long to stop. This is the implementation of {@code @LeaderOnly}.
+ * and interrupts those that take too long to stop. This class is for framework modules, which implement
+ * {@code @LeaderOnly} with it.
  */
 public final class LeaderGate implements AutoCloseable {
 

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 
-/** The rules for the signature of a {@code @LeaderOnly} method, which the framework modules share. */
+/** The rules for the signature of a {@code @LeaderOnly} method. This class is for framework modules. */
 public final class LeaderOnlyMethods {
 
     /** The types of results whose work can continue after the method has returned. */

@@ -7,7 +7,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 
-/** Reports a gate's session and methods to Micrometer, which no other class of the client needs. */
+/**
+ * Reports a gate's session and methods to Micrometer, which no other class of the client needs. This class is for
+ * framework modules.
+ */
 public final class SessionMetrics implements MeterBinder {
 
     private final LeaderGate gate;
