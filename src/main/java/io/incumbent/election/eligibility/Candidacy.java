@@ -31,7 +31,11 @@ public record Candidacy(
     public static final String STANDING = "standing";
 
     public boolean mayBid() {
-        return forElection().isEmpty() && !refusedByPause;
+        return isElectable() && !refusedByPause;
+    }
+
+    boolean isElectable() {
+        return forElection().isEmpty();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.incumbent.election.eligibility;
 
-import io.incumbent.election.eligibility.Ineligibility.ForElection;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Poll.ActiveCommands.Pause;
@@ -149,6 +148,7 @@ public final class Eligibility {
 
     /** Returns the event with which to wake the election loop, or empty if the change does not concern it. */
     private synchronized Optional<Event> replaceReason(Source source, Optional<Ineligibility> reason) {
+        boolean wasElectable = current().isElectable();
         var before = reasons;
         var after = new EnumMap<Source, Ineligibility>(Source.class);
         after.putAll(before);
@@ -159,13 +159,9 @@ public final class Eligibility {
         if (candidacyChanged) {
             version.incrementAndGet();
         }
-        if (blocksElection(before) && !blocksElection(after)) {
+        if (!wasElectable && current().isElectable()) {
             return Optional.of(Event.bidNow());
         }
         return candidacyChanged ? Optional.of(new Event.Tick()) : Optional.empty();
-    }
-
-    private static boolean blocksElection(Map<Source, Ineligibility> reasons) {
-        return reasons.values().stream().anyMatch(ForElection.class::isInstance);
     }
 }
