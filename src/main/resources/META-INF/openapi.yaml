@@ -1165,7 +1165,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/DeliveryPauses"}
-              examples: {one: {value: {pauses: [{source: shop, since: "2026-01-02T03:05:09Z", reason: bad release}], olderInstances: []}}}
+              examples: {one: {value: {pauses: [{source: shop, since: "2026-01-02T03:05:09Z", reason: bad release}]}}}
         "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoOperator"}
@@ -1198,7 +1198,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/DeliveryPauses"}
-              examples: {one: {value: {pauses: [], olderInstances: []}}}
+              examples: {one: {value: {pauses: []}}}
         "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoOperator"}
@@ -1950,7 +1950,7 @@ components:
         rideThrough:
           type: [object, "null"]
           description: Whether the leader could ride through a PostgreSQL outage that began now. It does not affect
-            `state`. Null if there is no leader, if it runs an earlier release, or if PostgreSQL could not be queried.
+            `state`. Null if there is no leader, or if PostgreSQL could not be queried.
           required: [available, reason]
           properties:
             available: {type: boolean, examples: [false], description: True if the leader knows of no obstacle.}
@@ -2036,7 +2036,7 @@ components:
           description: "The state of the leader's work. One of `starting`, `running`, `failed` (it fails its health
             checks), `stopping`, `overdue` (a session is still working
             after the stop timeout) or `stopped`. More values may be added. Null if there is no leader, or if the
-            leader has no such work or runs an earlier release."}
+            leader has no such work."}
         failing: {type: boolean,
           description: "Whether the work has failed three times in a row, or has failed its health
             checks, and has not recovered."}
@@ -2539,11 +2539,9 @@ components:
     DeliveryPauses:
       description: The pauses of delivery in the group.
       type: object
-      required: [pauses, olderInstances]
+      required: [pauses]
       properties:
         pauses: {type: array, items: {$ref: "#/components/schemas/DeliveryPause"}, description: "The pauses, oldest first."}
-        olderInstances: {type: array, items: {type: string}, examples: [[web-0-1c9e04ab]],
-          description: The IDs of the running instances whose release ignores pauses.}
     DeliveryHealth:
       description: The state of the group's deliveries.
       type: object

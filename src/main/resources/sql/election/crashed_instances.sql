@@ -18,7 +18,7 @@ UPDATE leadership_history h SET lost_reason = 'crashed', lost_at = greatest(h.ga
 -- Expires the instances' signal claims immediately. The WHERE clause is written to match the index on pending retries.
 -- It uses statement_timestamp() because clock_timestamp() cannot be used in an index scan. Locked rows are skipped
 -- because another transaction is already updating them.
-UPDATE deliveries d SET due_at = clock_timestamp(), wait_ms = 0
+UPDATE deliveries d SET due_at = clock_timestamp()
  WHERE d.signal IN (
        SELECT signal FROM deliveries
         WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held AND attempt > 0

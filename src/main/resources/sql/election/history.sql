@@ -6,12 +6,14 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
        l.term, l.instance AS holder, l.hostname AS holder_hostname, l.elected_at, l.renewed_at,
        least(greatest(l.expires_at, 'epoch'), '9999-01-01') AS expires_at, l.released_at, h.lost_reason,
        1000 * extract(epoch FROM l.ttl) AS term_ttl, p.ordered_at AS paused_at, p.reason AS pause_reason,
-       later.promotion_seen_at + later.promotion_wait > statement_timestamp() AS awaits_promotion,
+       l.promotion_seen_at + l.promotion_wait > statement_timestamp() AS awaits_promotion,
        i.instance, i.name, i.hostname, i.version, i.address, i.started_at, i.last_heartbeat_at, i.candidacy,
-       i.priority, i.takes_orders, starts_with(i.nonce, :frequent_heartbeats_prefix) AS frequent_heartbeats,
+       i.priority,
        1000 * extract(epoch FROM i.stale_after) AS stale_after, 1000 * extract(epoch FROM i.ttl) AS ttl,
        1000 * extract(epoch FROM i.margin) AS margin, 1000 * extract(epoch FROM i.heartbeat) AS renew,
-       newer.*, to_jsonb(i) ->> 'work_kind' AS work_kind,
+       reported.*,
+       -- This is read through JSON, because the CLI also runs this before migration 28 has added the column.
+       to_jsonb(i) ->> 'work_kind' AS work_kind,
        (SELECT CASE WHEN own.lost_reason = 'expired' THEN own.lost_at END FROM leadership_history own
          WHERE own.group_name = i.group_name AND own.instance = i.instance
          ORDER BY own.term DESC LIMIT 1) AS term_expired_at,
@@ -26,29 +28,24 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
   LEFT JOIN instance_metadata i ON i.group_name = :group_name
    AND (:include_stale OR statement_timestamp() - i.last_heartbeat_at <= i.stale_after)
         AND (:include_stopped OR i.candidacy <> 'draining' OR i.instance = l.instance)
-  -- These columns and work_kind are read through JSON, because the CLI also runs this before migrations 17 to 28.
-  LEFT JOIN LATERAL jsonb_to_record(to_jsonb(l)) AS later (promotion_seen_at timestamptz, promotion_wait interval)
-       ON true
-  LEFT JOIN LATERAL jsonb_to_record(CASE WHEN i.candidacy = 'standing' OR i.instance = l.instance THEN to_jsonb(i) END)
-       AS newer (ride_through_obstacle text, ride_through_state text, ride_through_warning text, failing_store text,
-                 store_error text) ON true
+  LEFT JOIN LATERAL (
+       SELECT i.ride_through_obstacle, i.ride_through_state, i.ride_through_warning, i.failing_store, i.store_error
+        WHERE i.candidacy = 'standing' OR i.instance = l.instance) reported ON true
  ORDER BY i.started_at, i.instance
    FOR KEY SHARE OF route;
 
 -- name: select_work
--- Returns one row for each of the latest failures, or a single row if there is none. This is not part of
--- select_snapshot, which the CLI must be able to run before migration 15 has been applied.
+-- Returns one row for each of the latest failures, or a single row if there is none.
 SELECT statement_timestamp() AS now, l.term AS latest_term, l.elected_at, l.renewed_at, i.work,
        -- This matters only after a failure, and a frequent job has thousands of instances.
        CASE WHEN f.instance IS NOT NULL
             THEN (SELECT max(work_stable_at) FROM instance_metadata WHERE group_name = :group_name) END AS stable_at,
        f.term, f.instance, f.hostname, f.failed_at, f.cause, f.exit_code, f.quick,
        tasks.failing_tasks, tasks.failing_task_hosts,
-       -- These are read through JSON, because the CLI and an observer also run this before migrations 20 and 24.
-       1000 * extract(epoch FROM i.last_heartbeat_at - (to_jsonb(i) ->> 'work_started_at')::timestamptz) AS starting_ms,
-       1000 * extract(epoch FROM (to_jsonb(i) ->> 'work_start_timeout')::interval) AS start_timeout_ms,
-       (1000 * extract(epoch FROM (to_jsonb(f) ->> 'ready_for')::interval))::bigint AS ready_ms,
-       (1000 * extract(epoch FROM (to_jsonb(f) ->> 'ready_afterward')::interval))::bigint AS ready_afterward_ms
+       1000 * extract(epoch FROM i.last_heartbeat_at - i.work_started_at) AS starting_ms,
+       1000 * extract(epoch FROM i.work_start_timeout) AS start_timeout_ms,
+       (1000 * extract(epoch FROM f.ready_for))::bigint AS ready_ms,
+       (1000 * extract(epoch FROM f.ready_afterward))::bigint AS ready_afterward_ms
   FROM (SELECT) route
   LEFT JOIN leadership l ON l.group_name = :group_name
   LEFT JOIN instance_metadata i ON i.instance = l.instance
@@ -87,8 +84,6 @@ SELECT pg_is_in_recovery() AS standby, l.term, l.instance, l.released_at IS NOT 
 -- A gap is idle if it follows a term in which a job ran. An invocation that skips the job leaves a short term without a
 -- run, so the nearest earlier term of any other kind decides. If the retention has deleted it, the next one decides.
 -- The search is limited to a number of rows, because term numbers are not consecutive.
---
--- The newer columns are read through JSON, because the CLI also runs this before a migration has added them.
 WITH terms AS NOT MATERIALIZED (
     SELECT term, run_started_at IS NOT NULL AS has_run,
            (run_started_at IS NULL AND lost_reason IN ('shutdown', 'unverified')
@@ -97,9 +92,7 @@ WITH terms AS NOT MATERIALIZED (
      WHERE group_name = :group_name)
 SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, lost_reason, cause, cause_detail,
        seen_by, renewed_at, lost_detail, run_started_at, run_ended_at, run_outcome, run_exit_code,
-       to_jsonb(history_row) @> '{"work_overran": true}' AS work_overran,
-       to_jsonb(history_row) @> '{"run_leftovers_killed": true}' AS run_leftovers_killed,
-       1000 * extract(epoch FROM (to_jsonb(history_row) ->> 'run_timeout')::interval) AS run_timeout,
+       work_overran, run_leftovers_killed, 1000 * extract(epoch FROM run_timeout) AS run_timeout,
        statement_timestamp() AS now,
        e.term IN (SELECT l.term FROM leadership l WHERE l.group_name = :group_name AND l.released_at IS NULL
                      AND l.expires_at > statement_timestamp()) AS is_live,
@@ -123,7 +116,7 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
               lost_reason, NULL::text AS cause, NULL::text AS cause_detail, NULL::text AS seen_by,
               NULL::timestamptz AS renewed_at, coalesce(lost_detail, ordered) AS lost_detail,
               '-infinity'::timestamptz AS gap_from, false AS follows_term,
-              run_started_at, run_ended_at, run_outcome, run_exit_code, h AS history_row
+              run_started_at, run_ended_at, run_outcome, run_exit_code, work_overran, run_leftovers_killed, run_timeout
          FROM leadership_history h
          LEFT JOIN LATERAL (
               SELECT format('operator command %s, %s', o.id,
@@ -143,7 +136,7 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
         UNION ALL
       (SELECT 'gap', term, instance, hostname, began_at, ended_at, NULL, NULL,
               cause, cause_detail, seen_by, renewed_at, NULL, began_at, ended_by <> term,
-              NULL, NULL, NULL, NULL, NULL
+              NULL, NULL, NULL, NULL, NULL, NULL, NULL
          FROM leadership_gap
         WHERE group_name = :group_name
           AND (:instance::text IS NULL OR instance = :instance)
@@ -156,7 +149,7 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
         UNION ALL
        SELECT 'gap', l.term, l.instance, l.hostname, began_at, NULL, NULL, NULL,
               coalesce(h.lost_reason, 'expired'), NULL, NULL, l.renewed_at, NULL, began_at, true,
-              NULL, NULL, NULL, NULL, NULL
+              NULL, NULL, NULL, NULL, NULL, NULL, NULL
          FROM leadership l
         CROSS JOIN LATERAL (SELECT coalesce(l.released_at, l.expires_at) AS began_at) AS gap
          LEFT JOIN leadership_history h ON h.group_name = l.group_name AND h.term = l.term
@@ -171,9 +164,7 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
  ORDER BY e.term DESC, e.gap_from DESC LIMIT :limit;
 
 -- name: select_slow_stop
--- The columns are read through JSON, because the CLI also runs this before migration 15 has added them.
-SELECT to_jsonb(h) @> '{"work_overran": true}' AS overran,
-       h.lost_at IS NULL AND to_jsonb(i) ->> 'work' IN ('stopping', 'overdue') AS stopping
+SELECT h.work_overran AS overran, h.lost_at IS NULL AND i.work IN ('stopping', 'overdue') AS stopping
   FROM (SELECT) route
   LEFT JOIN leadership_history h ON h.group_name = :group_name AND h.term = :term
   LEFT JOIN instance_metadata i ON i.instance = h.instance
@@ -182,8 +173,7 @@ SELECT to_jsonb(h) @> '{"work_overran": true}' AS overran,
 -- name: select_runs
 -- Selects the most recent runs of a job. The search is bounded, because most groups have no runs at all.
 SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_exit_code,
-       to_jsonb(h) @> '{"run_leftovers_killed": true}' AS run_leftovers_killed,
-       1000 * extract(epoch FROM (to_jsonb(h) ->> 'run_timeout')::interval) AS run_timeout,
+       run_leftovers_killed, 1000 * extract(epoch FROM run_timeout) AS run_timeout,
        statement_timestamp() AS now,
        h.term IN (SELECT l.term FROM leadership l WHERE l.group_name = :group_name AND l.released_at IS NULL
                      AND l.expires_at > statement_timestamp()) AS is_live
@@ -195,12 +185,9 @@ SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_
  ORDER BY term DESC LIMIT :limit;
 
 -- name: select_jobs
--- The newer columns are read through JSON, because the CLI also runs this before a migration has added them.
 SELECT group_name, 1000 * extract(epoch FROM expect_every) AS expect_every, expected_since, succeeded_at, missed_since,
-       newer ->> 'expect_cron' AS expect_cron, newer ->> 'missed_cause' AS missed_cause,
-       (newer ->> 'blocking_term')::bigint AS blocking_term,
-       CASE WHEN (newer ->> 'skipped_runs')::integer >= 3 THEN (newer ->> 'skipped_at')::timestamptz END AS blocked_at
-  FROM leadership_jobs j, to_jsonb(j) newer
+       expect_cron, missed_cause, blocking_term, CASE WHEN skipped_runs >= 3 THEN skipped_at END AS blocked_at
+  FROM leadership_jobs
  WHERE :group_name::text IS NULL OR group_name = :group_name;
 
 -- name: select_groups

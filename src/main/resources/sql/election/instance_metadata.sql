@@ -1,4 +1,4 @@
--- The statements of InstanceTable. Each writes only this instance's own row.
+-- The statements of InstanceTable. Each writes only this instance's own row. Only release 0.1.0 reads takes_orders.
 
 -- name: register
 -- The number of Redis replicas is inherited, so that it does not disappear with the rows of earlier instances.
@@ -47,7 +47,7 @@ ON CONFLICT (instance) DO UPDATE SET
 
 -- name: list_standbys
 -- Lists the possible successors. Standbys confirm once per renew interval, so a confirmation older than two intervals
--- is ignored. An instance with a priority sends a heartbeat just as often, so it counts as gone after one TTL.
+-- is ignored. An instance sends a heartbeat just as often, so it counts as gone after one TTL.
 --
 -- After a promotion, no standby counts as confirmed until the leader has renewed its term on the new timeline. The
 -- successor's claim could otherwise have to wait.
@@ -67,5 +67,5 @@ SELECT i.instance, i.priority, failures.*, kinds.*,
      WHERE m.group_name = :group_name AND m.instance <> :instance AND m.candidacy <> 'draining'
        AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl) kinds
  WHERE v.group_name = :group_name AND v.may_take_over
-   AND (i.priority IS NULL OR i.last_heartbeat_at >= clock_timestamp() - i.ttl)
+   AND i.last_heartbeat_at >= clock_timestamp() - i.ttl
  ORDER BY i.last_heartbeat_at DESC;

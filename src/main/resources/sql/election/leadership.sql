@@ -70,11 +70,10 @@ cordon AS MATERIALIZED (
 before AS MATERIALIZED (SELECT * FROM leadership WHERE group_name = :group_name),
 claimed AS (
     INSERT INTO leadership AS l
-        (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at, ttl, stamp, timeline,
-         redis_witness)
+        (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at, ttl, timeline, redis_witness)
     SELECT :group_name,
            1 + greatest(:highest_term, (SELECT max(term) FROM leadership_history WHERE group_name = :group_name)),
-           :bid, :instance, :hostname, at, at, at + :ttl_ms * interval '1 ms', :ttl_ms * interval '1 ms', :stamp,
+           :bid, :instance, :hostname, at, at, at + :ttl_ms * interval '1 ms', :ttl_ms * interval '1 ms',
            current_timeline, nullif(:witness, '')
       FROM clock, cordon, server
      WHERE NOT cordoned
@@ -89,7 +88,7 @@ claimed AS (
                              ELSE excluded.elected_at END,
            bid = excluded.bid, instance = excluded.instance, hostname = excluded.hostname,
            renewed_at = excluded.renewed_at, expires_at = excluded.expires_at, released_at = NULL,
-           ttl = excluded.ttl, stamp = excluded.stamp, successor = NULL, reservation = NULL,
+           ttl = excluded.ttl, successor = NULL, reservation = NULL,
            timeline = excluded.timeline, redis_witness = excluded.redis_witness,
            promotion_timeline = NULL, promotion_seen_at = NULL, promotion_wait = NULL
      WHERE CASE WHEN l.timeline <> nullif(excluded.timeline, :confirmed_timeline) AND NOT coalesce(
@@ -182,7 +181,7 @@ WITH server AS MATERIALIZED (SELECT CASE WHEN :reads_timeline THEN incumbent_tim
 renewed AS (
     UPDATE leadership l
        SET renewed_at = clock_timestamp(), expires_at = clock_timestamp() + :ttl_ms * interval '1 ms',
-           ttl = :ttl_ms * interval '1 ms', stamp = :stamp,
+           ttl = :ttl_ms * interval '1 ms',
            timeline = current_timeline, redis_witness = nullif(:witness, ''),
            promotion_timeline = NULL, promotion_seen_at = NULL, promotion_wait = NULL
       FROM server

@@ -12,7 +12,6 @@ SELECT CASE WHEN v.may_take_over AND to_jsonb(i) ->> 'work_kind' = 'none' AND EX
                   WHERE l.group_name = v.group_name AND to_jsonb(holder) ->> 'work_kind' IN ('program', 'session'))
             THEN 'no_work'
             WHEN v.may_take_over THEN '' WHEN v.stale THEN 'silent' ELSE v.candidacy END AS ineligibility_reason,
-       i.takes_orders,
        EXISTS (SELECT FROM (SELECT ordered_at FROM leadership_orders
                              WHERE group_name = v.group_name AND instance = i.instance AND action = 'uncordon'
                              UNION ALL

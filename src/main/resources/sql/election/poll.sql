@@ -56,15 +56,13 @@ failures AS (
            array_agg(f.quick ORDER BY f.term, f.failed_at, f.number) AS quick_failures
       FROM standbys JOIN instance_failures f ON f.instance = ANY (standbys.instances || :instance::text)),
 -- The instances whose consent the leader may need: those with a recent heartbeat, and those that were running at the
--- previous term's last renewal or since. After an outage, the latter may not have reconnected yet. An instance without
--- a priority belongs to a release that sends heartbeats less often.
+-- previous term's last renewal or since. After an outage, the latter may not have reconnected yet.
 members AS (
     SELECT coalesce(array_agg(m.instance), '{}') AS member_instances,
            coalesce(array_agg(extract(epoch FROM m.last_heartbeat_at)::text), '{}') AS member_heartbeats,
            coalesce(array_agg((1000 * extract(epoch FROM silence.length))::bigint), '{}') AS member_silence_millis,
            coalesce(array_agg(m.candidacy = 'draining'), '{}') AS members_stopped,
-           coalesce(array_agg(CASE WHEN m.can_consent IS NULL THEN 'UNREPORTED'
-                                   WHEN m.last_heartbeat_at < clock_timestamp() - 1.5 * m.heartbeat THEN 'SILENT'
+           coalesce(array_agg(CASE WHEN m.last_heartbeat_at < clock_timestamp() - 1.5 * m.heartbeat THEN 'SILENT'
                                    WHEN m.can_consent THEN 'CONSENTS' ELSE 'CANNOT_CONSENT' END), '{}')
                AS member_prospects
       FROM leadership l
@@ -72,8 +70,7 @@ members AS (
                           WHERE g.group_name = l.group_name AND g.term < l.term
                           ORDER BY g.term DESC, g.began_at DESC LIMIT 1) previous ON true
       JOIN instance_metadata m ON m.group_name = l.group_name AND m.instance <> :instance,
-           LATERAL (SELECT greatest(2 * l.ttl, 2 * m.ttl, CASE WHEN m.priority IS NULL THEN m.stale_after END))
-               silence (length)
+           LATERAL (SELECT greatest(2 * l.ttl, 2 * m.ttl)) silence (length)
      WHERE :lists_members AND l.group_name = :group_name AND l.instance = :instance
        AND m.last_heartbeat_at + silence.length >= CASE WHEN m.candidacy = 'draining' THEN clock_timestamp()
            ELSE least(clock_timestamp(), l.elected_at, previous.renewed_at) END)

@@ -216,3 +216,19 @@ SELECT name, size, used FROM pg_roles r, pg_database d, LATERAL (VALUES
  WHERE r.rolname = session_user AND d.datname = current_database() AND size >= 0
    AND (name = 'max_connections' OR NOT r.rolsuper)
  ORDER BY size - used LIMIT 1;
+
+-- name: select_running_instances
+-- Lists the instances of all groups that have a fresh heartbeat or hold a term. This must work with every schema
+-- version. The first release has no candidacy column, so its stopped instances are listed until they are stale.
+--
+-- A timestamp that lies far in the future predates a change of the clock. The holder schema-upgrade is the placeholder
+-- of first_release_upgrade.sql, whose term never expires.
+SELECT format('%s (group %s)', instance, group_name)
+  FROM (SELECT group_name, instance FROM instance_metadata i
+         WHERE clock_timestamp() BETWEEN last_heartbeat_at - stale_after AND last_heartbeat_at + stale_after
+           AND to_jsonb(i) ->> 'candidacy' IS DISTINCT FROM 'draining'
+         UNION
+        SELECT group_name, instance FROM leadership
+         WHERE clock_timestamp() BETWEEN renewed_at - interval '1 minute' AND expires_at
+           AND released_at IS NULL AND instance <> 'schema-upgrade') running
+ ORDER BY group_name, instance;

@@ -14,7 +14,7 @@ UPDATE signals s SET received_at = i.arrived_at
  WHERE s.id = i.signal AND s.received_at > i.arrived_at;
 
 -- name: delay
-UPDATE deliveries SET due_at = clock_timestamp() + :delay_ms * interval '1 ms', wait_ms = :delay_ms
+UPDATE deliveries SET due_at = clock_timestamp() + :delay_ms * interval '1 ms'
  WHERE signal = ANY (:signals::uuid[]) AND ordering_key IS NOT NULL AND status = 'QUEUED' AND attempt = 0;
 
 -- name: reorder

@@ -102,16 +102,12 @@ stray AS (DELETE FROM deliveries d WHERE d.ctid = ANY (ARRAY(SELECT place FROM s
 -- Rows are updated by ctid, passed as an array. The planner assumes that arrays are short, so it never chooses a
 -- sequential scan, regardless of the table statistics. A row that is modified concurrently may be missed, but it stays
 -- due and the next claim finds it.
---
--- wait_ms is set to its maximum for compatibility with older versions, which treat a row as due immediately if its due
--- time is more than wait_ms in the future.
 claimed AS (
     UPDATE deliveries d
        SET status = 'PROCESSING', attempt = d.attempt + 1, claimed_by = :owner, claimed_term = :term,
            claimed_at = clock_timestamp(),
            due_at = clock_timestamp() + interval '1 ms'
                * coalesce((:source_leases_ms::bigint[])[array_position(:lease_sources::text[], d.source)], :lease_ms),
-           wait_ms = 2147483647,
            past = CASE WHEN d.status = 'PROCESSING' THEN
                CASE WHEN jsonb_array_length(d.past) >= 50 THEN d.past - 0 ELSE d.past END
                || jsonb_build_array(jsonb_build_object('attempt', d.attempt, 'by', d.claimed_by, 'term', d.claimed_term,

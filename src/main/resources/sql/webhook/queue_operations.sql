@@ -60,12 +60,6 @@ DELETE FROM delivery_pauses WHERE group_name = :group_name AND (:source::text IS
 SELECT nullif(source, '') AS source, paused_at, reason FROM delivery_pauses WHERE group_name = :group_name
  ORDER BY paused_at, source;
 
--- name: select_older_instances
--- The releases that ignore pauses are the ones that register no priority.
-SELECT i.instance FROM instances v JOIN instance_metadata i USING (instance)
- WHERE v.group_name = :group_name AND NOT v.stale AND v.candidacy <> 'draining' AND i.priority IS NULL
- ORDER BY i.instance LIMIT 100;
-
 -- name: select_scan_end
 -- Limits a scan to a number of rows, so that its duration does not depend on how few of them match.
 SELECT signal FROM deliveries WHERE signal > :after ORDER BY signal OFFSET :rows - 1 LIMIT 1;

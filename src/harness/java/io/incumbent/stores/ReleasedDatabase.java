@@ -37,8 +37,18 @@ public final class ReleasedDatabase {
 
     private ReleasedDatabase() {}
 
-    /** Restores the dump of the given version into a new database, and returns its URL. */
+    /** Restores the dump of the given version as if its instances had been killed, and their term had expired. */
     public static String restore(PostgresServer server, String version) {
+        var url = restoreRunning(server, version);
+        PostgresServer.execute(url, """
+                UPDATE instance_metadata SET last_heartbeat_at = now() - interval '1 hour';
+                UPDATE leadership SET expires_at = renewed_at
+                """);
+        return url;
+    }
+
+    /** Restores the dump of the given version into a new database, and returns its URL. */
+    public static String restoreRunning(PostgresServer server, String version) {
         var url = server.newDatabase();
         try {
             PostgresServer.execute(url, Files.readString(DUMP_DIRECTORY.resolve("database-" + version + ".sql")));

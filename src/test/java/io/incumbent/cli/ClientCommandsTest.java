@@ -86,10 +86,10 @@ class ClientCommandsTest {
     }
 
     @Test
-    void instancesShowsPriorityAfterReleasedColumnsAndDefaultsToZero() {
+    void instancesShowsPriorityAfterReleasedColumns() {
         api.respond("/instances", """
                 [{"instance":"a","roleLabel":"Backoff after failed health checks","version":"2","priority":-5},
-                 {"instance":"b","candidacy":"standing","mayTakeOver":true,"version":"1"}]""");
+                 {"instance":"b","roleLabel":"Standby","mayTakeOver":true,"version":"1","priority":0}]""");
 
         assertThat(api.run("instances").out().lines().map(line -> line.replaceAll(" {2,}", "|")))
                 .containsExactly(
@@ -136,8 +136,8 @@ class ClientCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"401", "404"})
-    void statusWorksWithoutTokenAndWithOlderServer(int status) {
+    @CsvSource({"401", "403"})
+    void statusWorksWithoutToken(int status) {
         var result = api.respond("/leadership", LEADERSHIP)
                 .respond("/status", status, "{}")
                 .run("status");

@@ -186,9 +186,9 @@ class GroupSelectionTest {
         assertThat(run(group, "status --quiet").exitCode()).isEqualTo(exitCode);
     }
 
-    /** The responses come from another program, another group, and an older instance of another group. */
+    /** The responses come from another program and from another group. */
     @ParameterizedTest
-    @ValueSource(strings = {"", "\"group\":\"other\",\"trustedForMillis\":0", "\"trustedForMillis\":0"})
+    @ValueSource(strings = {"", "\"group\":\"other\",\"trustedForMillis\":0"})
     void quietStatusIgnoresHealthOfOthers(String data) throws IOException {
         listener.respond(HEALTH, "{\"checks\":[{\"data\":{" + data + "}}]}");
 

@@ -26,11 +26,11 @@ class QueueCommandsTest {
     @BeforeEach
     void respond() {
         api.respond("/leadership", 200, LEADERSHIP);
-        api.respond("/queue/delete", 200, "{\"count\": 3, \"next\": null}");
+        api.respond("/queue/delete", 200, "{\"count\": 3, \"next\": null, \"changedBefore\": \"then\"}");
     }
 
     @ParameterizedTest
-    @CsvSource({"y, 0, 3", "no, 1, 1", "'', 1, 1"})
+    @CsvSource({"y, 0, 2", "no, 1, 1", "'', 1, 1"})
     void bulkDeleteShowsTheCountAndAsksFirst(String answer, int exitCode, int requests) {
         var original = System.in;
         System.setIn(new ByteArrayInputStream(answer.getBytes(UTF_8)));
@@ -42,19 +42,6 @@ class QueueCommandsTest {
             assertThat(api.requests())
                     .filteredOn(request -> request.contains("/queue/delete"))
                     .hasSize(requests);
-        } finally {
-            System.setIn(original);
-        }
-    }
-
-    @Test
-    void bulkDeleteAsksAgainIfMoreSignalsMatchAfterTheAnswer() {
-        api.respond("/queue/delete", 200, "{\"count\": 5, \"next\": null}");
-        var original = System.in;
-        System.setIn(new ByteArrayInputStream("y\nn\n".getBytes(UTF_8)));
-        try {
-            assertThat(run("queue delete --status dead").err())
-                    .contains("Permanently delete 5 signals?", "Nothing was deleted");
         } finally {
             System.setIn(original);
         }
@@ -139,13 +126,6 @@ class QueueCommandsTest {
 
         assertThat(result.out()).contains("3 signals deleted.");
         assertThat(result.err()).isEmpty();
-    }
-
-    @Test
-    void pauseWarnsAboutOlderInstances() {
-        api.respond("/queue/pause", 200, "{\"pauses\": [{\"source\": null}], \"olderInstances\": [\"web-0\"]}");
-
-        assertThat(run("queue pause").err()).contains("ignores the pause: web-0.");
     }
 
     @ParameterizedTest

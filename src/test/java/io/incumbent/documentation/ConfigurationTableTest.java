@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.config.ConfigKeys;
-import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.platform.config.TestConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,9 +17,6 @@ import org.junit.jupiter.api.Test;
 class ConfigurationTableTest {
 
     private static final Path DOCUMENT = Path.of("docs/reference/configuration.md");
-    private static final Path UPGRADE_GUIDE = Path.of("docs/reference/earlier-builds.md");
-    private static final Pattern RENAMED_ROW =
-            Pattern.compile("\\| `(incumbent\\.[a-z.-]+)` \\| `(incumbent\\.[a-z.-]+)` \\|");
     private static final Pattern ROW =
             Pattern.compile("\\| `(incumbent\\.[a-z.*-]+)` \\| (?:`([^`]*)`|\\s*) \\| .+ \\|");
 
@@ -30,27 +26,6 @@ class ConfigurationTableTest {
         keys.keySet().removeAll(ConfigKeys.OBSOLETE);
 
         assertThat(documentedDefaults()).as("%s", DOCUMENT).containsExactlyInAnyOrderEntriesOf(keys);
-    }
-
-    @Test
-    void upgradeGuideListsRenamedAndObsoleteKeys() {
-        var guide = Document.read(UPGRADE_GUIDE);
-        var renamed = RENAMED_ROW
-                .matcher(guide.text())
-                .results()
-                .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
-
-        assertThat(renamed).containsExactlyInAnyOrderEntriesOf(RenamedKeys.CURRENT_NAMES);
-        assertThat(guide.inlineCode()).containsAll(ConfigKeys.OBSOLETE);
-    }
-
-    @Test
-    void legacyKeyNamesAppearOnlyInUpgradeGuide() {
-        assertThat(Document.all())
-                .filteredOn(document -> !document.path().equals(UPGRADE_GUIDE))
-                .allSatisfy(document -> assertThat(document.inlineCode())
-                        .as("%s", document.path())
-                        .doesNotContainAnyElementsOf(RenamedKeys.CURRENT_NAMES.keySet()));
     }
 
     @Test

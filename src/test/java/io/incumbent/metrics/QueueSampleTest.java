@@ -45,8 +45,8 @@ class QueueSampleTest {
     void replacedAndDrainedInstancesAreNotStale() throws SQLException {
         var insertInstancesSql = """
                 INSERT INTO instance_metadata \
-                (instance, group_name, hostname, version, started_at, last_heartbeat_at, candidacy)
-                SELECT name, 'orders', 'h', '1', \
+                (can_consent, instance, group_name, hostname, version, started_at, last_heartbeat_at, candidacy)
+                SELECT false, name, 'orders', 'h', '1', \
                 now() - started * interval '1 min', now() - seen * interval '1 min', candidacy
                   FROM (VALUES %s) i (name, started, seen, candidacy)
                 """;

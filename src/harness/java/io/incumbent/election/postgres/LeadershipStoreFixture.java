@@ -33,7 +33,6 @@ import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.TestConnections;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,13 +184,7 @@ public final class LeadershipStoreFixture {
             this.identity = identity;
             this.instanceTable = new InstanceTable(identity, timing(ttl), staleAfter, () -> 27, advertisement);
             this.leadershipTable = new LeadershipTable(
-                    identity,
-                    instanceTable,
-                    eligibility.work(),
-                    timing(ttl),
-                    LeaseStoreType.REDIS,
-                    CLAIM_TIMEOUT,
-                    new SecureRandom());
+                    identity, instanceTable, eligibility.work(), timing(ttl), LeaseStoreType.REDIS, CLAIM_TIMEOUT);
         }
 
         public Bid bid(long number) {

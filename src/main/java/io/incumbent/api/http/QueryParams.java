@@ -10,12 +10,10 @@ import io.incumbent.webhook.signal.DeliveryStatus;
 import io.quarkus.runtime.configuration.DurationConverter;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
-import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +44,6 @@ public record QueryParams(Map<String, List<String>> parameters) {
 
     /** About 100 years. This cap keeps timestamp arithmetic in PostgreSQL from overflowing. */
     private static final Duration MAX_STALE_AFTER = Duration.ofDays(36_500);
-
-    /** The Base64 cursor format of an earlier release, accepted so that clients can keep paging across an upgrade. */
-    private static final Pattern LEGACY_CURSOR = Pattern.compile("[A-Za-z0-9_-]{21}[AQgw]");
 
     /**
      * The history cursor, which is opaque to clients. It holds the term and, for a period without a leader, the start
@@ -121,10 +116,6 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     private static Optional<UUID> parseCursor(String value) {
-        if (LEGACY_CURSOR.matcher(value).matches()) {
-            var bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(value));
-            return Optional.of(new UUID(bytes.getLong(), bytes.getLong()));
-        }
         return tryMatch(UUID_PATTERN, value).map(_ -> UUID.fromString(value));
     }
 

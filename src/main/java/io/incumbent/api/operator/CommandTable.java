@@ -37,7 +37,7 @@ record CommandTable(ConnectionPool connections, String group) {
      * @param ineligibilityReason an empty string if the instance can take over
      * @param catchingUp whether the instance has yet to notice the end of a cordon, a cooldown or a backoff
      */
-    record Candidate(String ineligibilityReason, boolean supportsCommands, boolean catchingUp) {
+    record Candidate(String ineligibilityReason, boolean catchingUp) {
 
         boolean canTakeOver() {
             return ineligibilityReason.isEmpty();
@@ -47,8 +47,8 @@ record CommandTable(ConnectionPool connections, String group) {
     /** Returns the instance with this ID, or all running instances. */
     List<Candidate> candidates(Optional<String> instance) throws SQLException {
         var query = SELECT_CANDIDATES.with("group_name", group).with("instance", instance);
-        Sql.RowMapper<Candidate> mapper = row -> new Candidate(
-                row.getString("ineligibility_reason"), row.getBoolean("takes_orders"), row.getBoolean("catching_up"));
+        Sql.RowMapper<Candidate> mapper =
+                row -> new Candidate(row.getString("ineligibility_reason"), row.getBoolean("catching_up"));
         return connections.withConnection(connection -> query.query(connection, mapper));
     }
 

@@ -204,15 +204,8 @@ final class PostgresOperatorService implements OperatorService {
     @Override
     public Outcome cordonOrUncordon(Command command) throws SQLException {
         var instance = command.instance();
-        var candidates = table.candidates(instance);
-        if (candidates.isEmpty()) {
+        if (table.candidates(instance).isEmpty()) {
             return new Outcome.Rejected("no-such-instance", unknownInstanceMessage(instance.orElseThrow()));
-        }
-        if (!candidates.getFirst().supportsCommands()) {
-            return new Outcome.Rejected(
-                    "cannot-obey",
-                    "Instance %s runs an older release that may ignore this command. Stop or upgrade the instance."
-                            .formatted(instance.orElseThrow()));
         }
         var before = table.latestLeader();
         table.setCordoned(command);

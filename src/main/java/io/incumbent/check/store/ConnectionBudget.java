@@ -18,15 +18,15 @@ final class ConnectionBudget {
     /** Looks for a column of Incumbent's view, because the application may have its own table named "instances". */
     private static final String CAN_LIST_INSTANCES = """
             SELECT EXISTS (SELECT FROM pg_attribute
-                            WHERE attrelid = to_regclass('instances') AND attname = 'connections_max'
+                            WHERE attrelid = to_regclass('instances') AND attname = 'may_take_over'
                               AND has_table_privilege(attrelid, 'SELECT'))
             """;
 
-    /** Excludes gracefully stopped instances. Uses JSON because the first release's view has no candidacy column. */
+    /** Excludes gracefully stopped instances. */
     private static final String SELECT_DEMAND = """
             SELECT coalesce(sum(connections_max), 0), coalesce(max(connections_max), 0)
-              FROM instances i
-             WHERE NOT stale AND (to_jsonb(i) ->> 'candidacy' IS DISTINCT FROM 'draining' OR is_leader)
+              FROM instances
+             WHERE NOT stale AND (candidacy <> 'draining' OR is_leader)
             """;
 
     /** The connections reserved for all running instances, and for the one that needs the most. */

@@ -67,7 +67,7 @@ final class SchemaChecks {
         });
     }
 
-    private Result evaluate(SchemaVersion version) {
+    private Result evaluate(SchemaVersion version) throws SQLException {
         return switch (version.compatibility()) {
             case CURRENT -> Result.ok(SCHEMA, "The schema is at version " + SchemaVersion.REQUIRED_VERSION + ".");
             case NEWER -> Result.warning(SCHEMA, version.message().text(), "Upgrade this instance.");
@@ -76,7 +76,11 @@ final class SchemaChecks {
         };
     }
 
-    private Result pendingMigrations(SchemaVersion version) {
+    private Result pendingMigrations(SchemaVersion version) throws SQLException {
+        var oldInstances = schema.findOldInstances(connection, version);
+        if (oldInstances.isPresent()) {
+            return Result.of(SCHEMA, Status.FAILED, oldInstances.get());
+        }
         var message = "Migrations are pending (schema version: %s, required: %d)."
                 .formatted(version.message().details().fields().get("found"), SchemaVersion.REQUIRED_VERSION);
         return schema.migratesAtStartup()

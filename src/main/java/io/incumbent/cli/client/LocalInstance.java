@@ -187,25 +187,8 @@ public final class LocalInstance {
 
     /** Returns false if no group is set, because a container's health check lacks the instance's --group option. */
     private static boolean isOfOtherGroup(JsonNode health) {
-        var group = group();
-        if (group.isEmpty()) {
-            return false;
-        }
-        return health.has("group")
-                ? !health.path("group").asText().equals(group.get())
-                : isApiOfOtherGroup(group.get());
-    }
-
-    /** The health probe of an older instance does not name the group, but its HTTP API does. */
-    private static boolean isApiOfOtherGroup(String group) {
-        try {
-            var url = apiUrl().resolve("/leadership");
-            var response = new HttpConnector(HEALTH_CHECK_TIMEOUT, InstanceTls.forLocalInstance(url)).get(url);
-            return Listener.of(url, response, Optional.of(group)) instanceof Listener.Unusable unusable
-                    && unusable.kind() == Listener.Kind.OTHER_GROUP;
-        } catch (IOException _) {
-            return false;
-        }
+        return group().filter(group -> !group.equals(health.path("group").asText()))
+                .isPresent();
     }
 
     /** Replaces the wildcard address, which a client cannot connect to, with the loopback address. */

@@ -100,7 +100,7 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
             try {
                 var batch = api.post(path, Map.of("Idempotency-Key", key), body).json();
                 if (lostResponse.isPresent() && !body.has("dryRun")) {
-                    // The lost batch goes uncounted if an older instance reports no total, or a proxy drops the key.
+                    // The lost batch goes uncounted if a proxy drops the key.
                     invocation.warn("A response was lost, so the count may be too low. No signal was affected twice.");
                     // The instance may have mistaken the lost request for an earlier, interrupted command.
                     ((ObjectNode) batch).remove("continuedFrom");

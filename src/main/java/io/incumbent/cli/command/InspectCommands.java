@@ -88,7 +88,7 @@ public record InspectCommands(Invocation invocation) {
         return views;
     }
 
-    /** An older instance has no status model. In that case, and after an error, only its own view is shown. */
+    /** If the request is denied or fails, only the instance's own view is shown. */
     private JsonNode fetchModel(ApiClient client) {
         try {
             var response = client.fetch("/status");

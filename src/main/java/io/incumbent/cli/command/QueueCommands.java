@@ -1,9 +1,7 @@
 package io.incumbent.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.cli.client.ApiClient;
@@ -58,12 +56,6 @@ public record QueueCommands(Invocation invocation, ApiClient api, InputStream in
         var body = withReason(JsonNodeFactory.instance.objectNode());
         invocation.option(Options.SOURCE, String.class).ifPresent(source -> body.put("source", source));
         var state = api.post("/queue/" + action, body).json();
-        var older = state.path("olderInstances");
-        if (!older.isEmpty() && !state.path("pauses").isEmpty()) {
-            invocation.warn("These instances run an older release that ignores the pause: %s. Upgrade or stop them."
-                    .formatted(LogText.oneLine(
-                            older.valueStream().map(JsonNode::asText).collect(joining(", ")))));
-        }
         invocation.print(state, SignalFormatter.pauses(state.path("pauses")));
         return ExitCode.SUCCESS;
     }
@@ -101,39 +93,24 @@ public record QueueCommands(Invocation invocation, ApiClient api, InputStream in
     private Optional<ObjectNode> countAndConfirm(ObjectNode request) {
         var counting = new BulkOperation(invocation, api, "/queue/delete", "counted");
         var dryRun = request.deepCopy().put("dryRun", true);
-        var answers = new BufferedReader(new InputStreamReader(in, UTF_8));
         var count = counting.run(dryRun);
         if (count.total() <= 0) {
             return Optional.empty();
         }
-        requireConfirmation("", count.total(), answers);
-        // The dry run normally reports changedBefore, which limits the deletion to the counted signals. An older
-        // instance does not, so count again after each confirmation, until the count has stopped growing.
-        while (count.changedBefore().isEmpty()) {
-            long confirmed = count.total();
-            count = counting.run(dryRun);
-            if (count.total() <= confirmed) {
-                return Optional.of(request);
-            }
-            requireConfirmation("More signals match now. ", count.total(), answers);
+        if (!confirm("Permanently delete %s? [y/N] ".formatted(BulkOperation.count(count.total())))) {
+            throw new CommandFailure(ExitCode.FAILURE, "Nothing was deleted. To delete without a prompt, use --yes.");
         }
         return Optional.of(request.deepCopy()
-                .put("changedBefore", count.changedBefore().get())
+                .put("changedBefore", count.changedBefore().orElseThrow())
                 .put("maxCount", count.total()));
     }
 
-    private void requireConfirmation(String prefix, long signals, BufferedReader answers) {
-        if (!confirm(prefix + "Permanently delete %s? [y/N] ".formatted(BulkOperation.count(signals)), answers)) {
-            throw new CommandFailure(ExitCode.FAILURE, "Nothing was deleted. To delete without a prompt, use --yes.");
-        }
-    }
-
-    private boolean confirm(String question, BufferedReader answers) {
+    private boolean confirm(String question) {
         invocation.out().flush();
         invocation.err().print(question);
         invocation.err().flush();
         try {
-            var answer = answers.readLine();
+            var answer = new BufferedReader(new InputStreamReader(in, UTF_8)).readLine();
             return answer != null && answer.strip().matches("(?i)y|yes");
         } catch (IOException _) {
             return false;

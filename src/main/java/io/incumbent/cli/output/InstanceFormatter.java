@@ -53,7 +53,7 @@ public final class InstanceFormatter {
                     "%d s ago".formatted(entry.path("secondsSinceHeartbeat").asLong()),
                     takeOverStatus(entry),
                     text(entry, "version"),
-                    String.valueOf(entry.path("priority").asInt(0))); // An older server has no priorities.
+                    String.valueOf(entry.path("priority").asInt()));
         }
         return table.toString();
     }
@@ -65,25 +65,11 @@ public final class InstanceFormatter {
         return instance.path("leader").asBoolean() ? NONE : "no";
     }
 
-    /** Returns the role of an instance. An older server does not compute it, so it is derived from other fields. */
     public static String role(JsonNode instance) {
-        var role = instance.hasNonNull("roleLabel")
-                ? text(instance, "roleLabel").toLowerCase(Locale.ROOT)
-                : derivedRole(instance);
+        var role = text(instance, "roleLabel").toLowerCase(Locale.ROOT);
         boolean isCordonedLeader =
                 role.equals("leader") && text(instance, "candidacy").equals("cordoned");
         return isCordonedLeader ? "leader, cordoned" : role; // A cordon does not end a term.
-    }
-
-    private static String derivedRole(JsonNode instance) {
-        if (instance.path("leader").asBoolean()) {
-            return "leader";
-        }
-        var candidacy = text(instance, "candidacy");
-        if (instance.path("stale").asBoolean()) {
-            return candidacy.equals("draining") ? "stopped" : "no heartbeat";
-        }
-        return candidacy.equals("standing") ? "standby" : candidacy;
     }
 
     /** Returns the role from a {@code GET /leadership} response. The API's "follower" is displayed as "standby". */

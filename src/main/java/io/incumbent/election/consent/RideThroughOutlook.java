@@ -135,8 +135,6 @@ public final class RideThroughOutlook implements PollListener {
             case CANNOT_CONSENT ->
                 Optional.of(
                         name + " cannot consent, because it does not reach the leader's Redis or saw a higher term.");
-            case UNREPORTED ->
-                Optional.of(name + " runs an earlier version, which does not report whether it can consent.");
         };
     }
 

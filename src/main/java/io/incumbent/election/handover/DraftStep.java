@@ -4,7 +4,6 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
 import io.incumbent.election.handover.HandoverState.PendingRequest;
-import io.incumbent.election.handover.Search.Successor;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Notification;
@@ -55,11 +54,11 @@ final class DraftStep {
         commands.add(command);
     }
 
-    void drain(Search search, Optional<Successor> successor) {
+    void drain(Search search, Optional<String> successor) {
         drain(search, successor, request().stopLimit());
     }
 
-    void drain(Search search, Optional<Successor> successor, StopLimit limit) {
+    void drain(Search search, Optional<String> successor, StopLimit limit) {
         emit(new HandoverCommand.DrainWork(limit));
         phase = new Phase.Draining(search, successor, Optional.of(after(LONG_DRAIN)));
     }

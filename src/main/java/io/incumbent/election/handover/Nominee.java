@@ -73,10 +73,7 @@ record Nominee(
     Step onRequest(HandoverMessage received, long now) {
         boolean isNewer = request.isEmpty() || ORDER.compare(received, request.get()) > 0;
         boolean isRepeated = request.isPresent() && ORDER.compare(received, request.get()) == 0;
-        // A leader of an earlier release gives every request the number 0, so a new request looks like a repeated one.
-        // It is treated as new unless the claim for the previous request is still being prepared.
-        boolean mayBeNew = isRepeated && received.number() == 0 && reply.isPresent();
-        if (isNewer || mayBeNew) {
+        if (isNewer) {
             return new Step(
                     new Nominee(accepting, Optional.of(received), Optional.empty(), accepted, Optional.empty()),
                     List.of(new HandoverCommand.PrepareClaim(received)));

@@ -72,7 +72,7 @@ sealed interface Phase {
      *
      * @param fallback a standby that is available, although one with a better rank may still confirm
      */
-    record AwaitingStandby(Search search, Optional<Search.Successor> fallback, boolean queryFailed, Deadline until)
+    record AwaitingStandby(Search search, Optional<String> fallback, boolean queryFailed, Deadline until)
             implements Timed {}
 
     /**
@@ -81,13 +81,13 @@ sealed interface Phase {
      *
      * @param wakeAt when to report that the drain is taking long, or empty if that has been reported
      */
-    record Draining(Search search, Optional<Search.Successor> successor, Optional<Deadline> wakeAt) implements Phase {}
+    record Draining(Search search, Optional<String> successor, Optional<Deadline> wakeAt) implements Phase {}
 
     /**
      * The drain is overdue, because the application has not stopped its work within the stop timeout. The leader keeps
      * its term, and drains again once the work has stopped. A forced command or a failed health check ends the wait.
      */
-    record AwaitingStop(Search search, Optional<Search.Successor> successor) implements Phase {}
+    record AwaitingStop(Search search, Optional<String> successor) implements Phase {}
 
     /**
      * The leader has sent a request to the successor: to prepare before the drain, or to take over after it. The leader

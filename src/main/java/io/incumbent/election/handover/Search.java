@@ -32,16 +32,13 @@ record Search(
     /** @param drained whether the work had already been drained for this standby */
     record Failure(String instance, String reason, boolean drained) {}
 
-    /** @param supportsPreparation false for an instance of an earlier version, which is nominated without preparing */
-    record Successor(String instance, boolean supportsPreparation) {}
-
     /**
      * The result of one query.
      *
      * @param successor the best standby that has confirmed its availability, if any
      * @param conclusive whether the search can end, because another query is unlikely to find a better successor
      */
-    record Choice(Optional<Successor> successor, boolean conclusive) {}
+    record Choice(Optional<String> successor, boolean conclusive) {}
 
     Search(Deadline deadline, Deadline preferenceUntil) {
         this(deadline, preferenceUntil, INITIAL_BACKOFF, List.of(), /* holdsWork= */ false);
@@ -62,8 +59,7 @@ record Search(
         }
         var best = confirmed.get();
         boolean betterIsAlive = alive.stream().anyMatch(other -> order.compare(other, best) > 0);
-        var successor = new Successor(best, standbys.supportsPreparation(best));
-        return new Choice(Optional.of(successor), preferenceUntil.hasPassed(now) || !betterIsAlive);
+        return new Choice(confirmed, preferenceUntil.hasPassed(now) || !betterIsAlive);
     }
 
     private boolean isCandidate(String instance, Standbys standbys, StepDownRequest request, Duration renewInterval) {

@@ -1,6 +1,5 @@
 package io.incumbent.election.handover;
 
-import io.incumbent.election.handover.Search.Successor;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Notification.HandoverMessage;
 import io.incumbent.election.store.Notification.HandoverMessage.Kind;
@@ -82,11 +81,10 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
      * Asks the successor to prepare if possible, so that the work is not interrupted for a standby that cannot take
      * over. Otherwise, this drains the work or rejects the request.
      */
-    private void endSearch(Search search, Optional<Successor> successor, boolean queryFailed) {
+    private void endSearch(Search search, Optional<String> successor, boolean queryFailed) {
         boolean mandatory = draft.request().mandatory();
         boolean canStepDown = draft.leadership().isPresent() && (successor.isPresent() || mandatory);
-        boolean canPrepare = successor.isPresent() && successor.get().supportsPreparation();
-        if (canPrepare && canQuery() && !isOutOfTime(search)) {
+        if (successor.isPresent() && canQuery() && !isOutOfTime(search)) {
             var giveUpAt = draft.after(machine.preparationTimeout());
             send(search, Kind.PREPARE, successor.get(), mandatory ? giveUpAt.earlier(search.deadline()) : giveUpAt);
         } else if (draft.request().isShutdown() || canStepDown) {
@@ -100,7 +98,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
         }
     }
 
-    private void drainOrNominate(Search search, Optional<Successor> successor) {
+    private void drainOrNominate(Search search, Optional<String> successor) {
         if (search.holdsWork()) {
             nominate(search, successor.orElseThrow());
         } else {
@@ -115,7 +113,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
         draft.finish(reason);
     }
 
-    void nominate(Search search, Successor successor) {
+    void nominate(Search search, String successor) {
         send(search, Kind.NOMINATED, successor, draft.after(machine.acceptanceTimeout()));
     }
 
@@ -125,11 +123,9 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
                 && (draft.skipsWaits() || search.deadline().hasPassed(now));
     }
 
-    private void send(Search search, Kind kind, Successor successor, Deadline giveUpAt) {
-        // A successor that cannot prepare runs an earlier version, whose messages are not numbered.
-        long number = successor.supportsPreparation() ? ++draft.messageNumber : 0;
+    private void send(Search search, Kind kind, String successor, Deadline giveUpAt) {
         var message = new HandoverMessage(
-                kind, successor.instance(), draft.leadership().orElseThrow().term(), number);
+                kind, successor, draft.leadership().orElseThrow().term(), ++draft.messageNumber);
         draft.publish(message);
         draft.phase =
                 new Phase.AwaitingReply(search, message, now, giveUpAt, draft.after(HandoverMachine.RESEND_INTERVAL));
@@ -137,10 +133,7 @@ record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) 
 
     void onReply(Phase.AwaitingReply awaiting, HandoverMessage reply) {
         switch (reply.kind()) {
-            case PREPARED ->
-                drainOrNominate(
-                        awaiting.search(),
-                        Optional.of(new Successor(reply.successor(), /* supportsPreparation= */ true)));
+            case PREPARED -> drainOrNominate(awaiting.search(), Optional.of(reply.successor()));
             case ACCEPTED -> {
                 if (machine.readinessTimeout().isPositive()) {
                     draft.phase =

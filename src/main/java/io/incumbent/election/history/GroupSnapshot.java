@@ -46,8 +46,6 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
      * A registered instance.
      *
      * @param staleAfter the staleness threshold that the instance registered
-     * @param frequentHeartbeats whether it sends a heartbeat every renew interval, which older releases do not
-     * @param supportsCommands whether its version supports the cordon and uncordon commands
      * @param inCooldown whether it is temporarily ineligible because an operator made it step down
      * @param termExpiredAt when its most recent term expired, or empty if it released that term, still holds it, or
      *     has never been the leader
@@ -63,11 +61,9 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             Instant startedAt,
             Instant lastHeartbeat,
             Duration staleAfter,
-            boolean frequentHeartbeats,
             String candidacy,
             int priority,
             WorkKind workKind,
-            boolean supportsCommands,
             boolean inCooldown,
             Optional<Instant> termExpiredAt,
             Optional<Duration> ttl,
@@ -77,7 +73,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             Optional<StoreError> storeError) {}
 
     /**
-     * Whether an instance could ride through a PostgreSQL outage. Earlier releases report at most the obstacle.
+     * Whether an instance could ride through a PostgreSQL outage.
      *
      * @param obstacle why it could not ride through
      * @param warning why a ride-through would be unsafe

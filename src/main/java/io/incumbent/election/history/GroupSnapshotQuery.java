@@ -5,7 +5,6 @@ import io.incumbent.election.WorkKind;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.RideThroughRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
-import io.incumbent.election.postgres.InstanceTable;
 import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -44,8 +43,7 @@ public final class GroupSnapshotQuery {
         return SELECT_SNAPSHOT
                 .with("group_name", group)
                 .with("include_stale", instances != Instances.NOT_STALE)
-                .with("include_stopped", instances != Instances.NOT_STOPPED)
-                .with("frequent_heartbeats_prefix", InstanceTable.FREQUENT_HEARTBEATS_PREFIX);
+                .with("include_stopped", instances != Instances.NOT_STOPPED);
     }
 
     static GroupSnapshot combine(List<Row> rows) {
@@ -88,11 +86,9 @@ public final class GroupSnapshotQuery {
                 Sql.instant(row, "started_at"),
                 Sql.instant(row, "last_heartbeat_at"),
                 duration(row, "stale_after").orElseThrow(),
-                row.getBoolean("frequent_heartbeats"),
                 row.getString("candidacy"),
                 row.getInt("priority"),
                 WorkKind.ofKey(Sql.optionalString(row, "work_kind")),
-                row.getBoolean("takes_orders"),
                 row.getBoolean("in_cooldown"),
                 Sql.optionalInstant(row, "term_expired_at"),
                 duration(row, "ttl"),

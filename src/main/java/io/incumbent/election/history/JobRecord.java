@@ -1,6 +1,5 @@
 package io.incumbent.election.history;
 
-import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -48,18 +47,11 @@ public record JobRecord(
                 .isPresent();
     }
 
-    /** Returns the job of one group, or all jobs, by group name. There are none before migration 16. */
+    /** Returns the job of one group, or all jobs, by group name. */
     static Map<String, JobRecord> read(QueryRunner runner, Optional<String> group) {
-        try {
-            var query = SELECT_JOBS.with("group_name", group);
-            return runner.query(query, row -> Map.entry(row.getString("group_name"), fromRow(row))).stream()
-                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-        } catch (DatabaseUnavailableException e) {
-            if (e.isMissingTable()) {
-                return Map.of();
-            }
-            throw e;
-        }
+        var query = SELECT_JOBS.with("group_name", group);
+        return runner.query(query, row -> Map.entry(row.getString("group_name"), fromRow(row))).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private static JobRecord fromRow(ResultSet row) throws SQLException {

@@ -1,7 +1,6 @@
 package io.incumbent.election.history;
 
 import io.incumbent.platform.database.driver.SqlStates;
-import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -85,28 +84,13 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
 
     @Override
     public WorkSnapshot work() {
-        try {
-            return WorkSnapshot.combine(runner.query(WorkSnapshot.statement(runner.group()), WorkSnapshot::readRow));
-        } catch (DatabaseUnavailableException e) {
-            if (e.isMissingTable()) { // The schema has not been migrated yet.
-                return WorkSnapshot.NONE;
-            }
-            throw e;
-        }
+        return WorkSnapshot.combine(runner.query(WorkSnapshot.statement(runner.group()), WorkSnapshot::readRow));
     }
 
     @Override
     public Optional<JobRecord> job() {
-        try {
-            return JobRecord.read(runner, Optional.of(runner.group())).values().stream()
-                    .findFirst();
-        } catch (DatabaseUnavailableException e) {
-            // Migration 16 added the jobs table. "incumbent status" must still work for a role with older grants.
-            if (e.isMissingPrivilege()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return JobRecord.read(runner, Optional.of(runner.group())).values().stream()
+                .findFirst();
     }
 
     private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLException {

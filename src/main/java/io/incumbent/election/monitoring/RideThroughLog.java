@@ -80,7 +80,7 @@ public final class RideThroughLog implements TransitionListener {
                         + awaiting.missing().stream()
                                 .map(LogText::sanitizeValue)
                                 .collect(Collectors.joining(", "))
-                        + ", which may have crashed, may be unable to reach Redis, or may run an earlier version";
+                        + ", which may have crashed, or may be unable to reach Redis";
             case RideThrough.AwaitingConsent _, RideThrough.AwaitingLease _ ->
                 "Redis did not renew the lease in time, or this process was paused";
             case RideThrough.Inactive _ when wasRiding -> "it has outlasted incumbent.election.database-outage-limit";

@@ -37,12 +37,8 @@ public record InstanceTable(
         IntSupplier maxConnections,
         Advertisement advertisement) {
 
-    /**
-     * A prefix of the {@code nonce} column, which marks an instance that sends a heartbeat once per renew interval.
-     * Such an instance is overdue after at most one TTL. Older releases send heartbeats less often, so only their
-     * staleness threshold applies. The rest of the nonce is opaque to other instances.
-     */
-    public static final String FREQUENT_HEARTBEATS_PREFIX = "frequent-heartbeats:";
+    /** Release 0.1.0 notices a crash within one TTL only if the instance's {@code nonce} has this prefix. */
+    static final String FREQUENT_HEARTBEATS_PREFIX = "frequent-heartbeats:";
 
     private static final String FILE = "election/instance_metadata.sql";
     private static final SqlStatement REGISTER = SqlStatement.load(FILE, "register");
@@ -108,9 +104,7 @@ public record InstanceTable(
             if (row.getBoolean("confirmed")) {
                 confirmed.add(instance);
             }
-            if (row.getObject("priority") instanceof Integer priority) {
-                priorities.put(instance, priority);
-            }
+            priorities.put(instance, row.getInt("priority"));
             return instance;
         };
         var standbys = heartbeat()

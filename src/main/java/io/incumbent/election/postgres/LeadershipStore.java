@@ -25,7 +25,6 @@ import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -79,8 +78,8 @@ public final class LeadershipStore implements TermStore {
         this.instanceTable =
                 new InstanceTable(identity, timing, config.staleAfter(), connections::maxConnections, advertisement);
         var claimTimeout = callTimeout.multipliedBy(CLAIM_TIMEOUT_PERCENT).dividedBy(100);
-        this.leadershipTable = new LeadershipTable(
-                identity, instanceTable, eligibility.work(), timing, leaseStore, claimTimeout, new SecureRandom());
+        this.leadershipTable =
+                new LeadershipTable(identity, instanceTable, eligibility.work(), timing, leaseStore, claimTimeout);
         this.failureTable = new FailureTable(identity, eligibility.backoff());
         this.gapTable = new GapTable(identity);
         this.pollQuery = new PollQuery(

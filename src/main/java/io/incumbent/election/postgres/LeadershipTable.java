@@ -18,9 +18,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 
 /**
  * The statements for the {@code leadership} table. Each operation is a single round trip in autocommit mode. Statements
@@ -28,7 +26,6 @@ import java.util.random.RandomGenerator;
  * arrives, {@link LockWatch} ends the transaction.
  *
  * @param claimTimeout how long the server lets a claim wait for fenced work
- * @param random generates the unique value for the {@code stamp} column
  */
 record LeadershipTable(
         InstanceIdentity identity,
@@ -36,8 +33,7 @@ record LeadershipTable(
         WorkTracker work,
         Timing timing,
         LeaseStoreType leaseStore,
-        Duration claimTimeout,
-        RandomGenerator random) {
+        Duration claimTimeout) {
 
     private static final String FILE = "election/leadership.sql";
     private static final SqlStatement BEGIN_CLAIM = SqlStatement.load(FILE, "begin_claim");
@@ -56,11 +52,6 @@ record LeadershipTable(
 
     private static final TermResponse.Rejected REJECTED_WITHOUT_HOLDER =
             new TermResponse.Rejected(Optional.empty(), Duration.ZERO);
-
-    /** Returns a unique value. Older versions of Incumbent detect that the leader is alive by changes to the stamp. */
-    private String newStamp() {
-        return HexFormat.of().toHexDigits(random.nextLong());
-    }
 
     /** Claims a term. This is idempotent, because a bid that already holds a term is granted the same term again. */
     TermResponse claim(Connection connection, Bid bid, Term highestTerm, Continuity continuity) throws SQLException {
@@ -82,8 +73,7 @@ record LeadershipTable(
                         .with("bid_number", bid.number())
                         .with("instance", identity.instance())
                         .with("hostname", identity.hostname())
-                        .with("ttl_ms", timing.ttl())
-                        .with("stamp", newStamp()))
+                        .with("ttl_ms", timing.ttl()))
                 .queryOne(connection, this::toClaimResponse);
     }
 
@@ -176,7 +166,6 @@ record LeadershipTable(
                         "since_extension_ms",
                         sinceExtension.map(Duration::toMillis).orElse(-1L))
                 .with("ttl_ms", timing.ttl())
-                .with("stamp", newStamp())
                 .queryFirst(connection, toRenewal)
                 .orElse(REJECTED_WITHOUT_HOLDER);
     }

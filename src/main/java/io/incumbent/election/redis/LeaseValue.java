@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of the lease key, in the format {@code bid database ttl stamp}. The stamp changes with every renewal,
- * because older versions of Incumbent watch it to detect that the leader is alive.
+ * The value of the lease key, in the format {@code bid database ttl stamp}. The stamp changes with every renewal.
+ * Release 0.1.0 does not recognize a lease without it.
  *
  * @param text the value, truncated to {@link #MAX_LENGTH}, or null if there is no lease
  */

@@ -190,9 +190,7 @@ public final class Roles {
 
     /** A heartbeat that is far in the future, because the database clock was set back, also counts as overdue. */
     private boolean heartbeatIsOverdue(InstanceRow row) {
-        var limit = row.frequentHeartbeats() && row.ttl().isPresent()
-                ? Durations.min(row.ttl().get(), row.staleAfter())
-                : row.staleAfter();
+        var limit = Durations.min(row.ttl().orElse(row.staleAfter()), row.staleAfter());
         return heartbeatAge(row).abs().compareTo(limit) > 0;
     }
 
@@ -222,7 +220,7 @@ public final class Roles {
         if ((role == Role.STANDBY || role == Role.STORE_ERROR) && leader.isPresent()) {
             actions.add(OperatorAction.TRANSFER);
         }
-        if (row.supportsCommands() && role != Role.STOPPED && role != Role.NO_HEARTBEAT) {
+        if (role != Role.STOPPED && role != Role.NO_HEARTBEAT) {
             if (row.candidacy().equals("cordoned") || role == Role.COOLDOWN || role == Role.BACKOFF) {
                 actions.add(OperatorAction.UNCORDON);
             } else if (role != Role.INELIGIBLE) {

@@ -3,7 +3,6 @@ package io.incumbent.election.store;
 import io.incumbent.election.Bid;
 import io.incumbent.election.Term;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -32,8 +31,7 @@ public sealed interface Notification {
      * A message between a leader and the standby that it wants to hand over to.
      *
      * @param term the term of the leader
-     * @param number identifies the leader's request, and is repeated in the reply. It is 0 in an exchange with an
-     *     instance of an earlier version, which knows only {@code NOMINATED}, {@code ACCEPTED} and {@code READY}.
+     * @param number identifies the leader's request, and is repeated in the reply
      */
     record HandoverMessage(Kind kind, String successor, Term term, long number) implements Notification {
 
@@ -67,15 +65,10 @@ public sealed interface Notification {
 
     /** Matches a handover message, such as {@code nominated web-1-319bf855 7 2}. */
     Pattern HANDOVER_PATTERN = Pattern.compile("(?<kind>prepared?|nominated|accepted|ready|declined)"
-            + " (?<successor>[\\w.-]+) (?<term>\\d{1,18})(?: (?<number>\\d{1,18}))?");
+            + " (?<successor>[\\w.-]+) (?<term>\\d{1,18}) (?<number>\\d{1,18})");
 
     String COMMAND_ISSUED_TEXT = "ordered by an operator";
     String CONSENT_REQUESTED_TEXT = "consent requested by the leader";
-
-    /**
-     * Earlier versions bid when they receive a text that they cannot parse. This text therefore has the form of a
-     * handover request to an instance named "-", which they ignore.
-     */
     String RELEASE_ANNOUNCED_TEXT = "prepare - 0";
 
     /**
@@ -90,7 +83,7 @@ public sealed interface Notification {
             case CommandIssued() -> COMMAND_ISSUED_TEXT;
             case ConsentRequested() -> CONSENT_REQUESTED_TEXT;
             case HandoverMessage(var kind, var successor, var term, long number) ->
-                kind.name().toLowerCase(Locale.ROOT) + " " + successor + " " + term + (number > 0 ? " " + number : "");
+                kind.name().toLowerCase(Locale.ROOT) + " " + successor + " " + term + " " + number;
         };
     }
 
@@ -116,6 +109,6 @@ public sealed interface Notification {
                 HandoverMessage.Kind.valueOf(matcher.group("kind").toUpperCase(Locale.ROOT)),
                 matcher.group("successor"),
                 new Term(Long.parseLong(matcher.group("term"))),
-                Long.parseLong(Objects.requireNonNullElse(matcher.group("number"), "0"))));
+                Long.parseLong(matcher.group("number"))));
     }
 }

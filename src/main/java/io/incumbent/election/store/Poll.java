@@ -60,9 +60,7 @@ public record Poll(
         public enum Prospect {
             CONSENTS,
             CANNOT_CONSENT,
-            SILENT,
-            /** The instance runs a release that does not report whether it can consent. */
-            UNREPORTED
+            SILENT
         }
     }
 

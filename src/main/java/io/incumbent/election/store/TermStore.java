@@ -152,7 +152,7 @@ public interface TermStore {
      * @param confirmed the instances that responded to the leader, most recent first. They can reach both stores and
      *     are participating in the election.
      * @param alive all instances that could take over according to their last heartbeat, which may be out of date
-     * @param priorities the priority of each instance, except for instances whose version predates priorities
+     * @param priorities the priority of each instance
      * @param failures the failures of each instance that has any
      */
     record Standbys(
@@ -167,14 +167,6 @@ public interface TermStore {
                     priorities.getOrDefault(instance, 0),
                     failures.getOrDefault(instance, RecentFailures.NONE),
                     work.lacksWork(instance));
-        }
-
-        /**
-         * Returns whether an instance can be asked to prepare its claim. The numbered handover messages for this were
-         * introduced in the same version as priorities, so an instance that has a priority understands them.
-         */
-        public boolean supportsPreparation(String instance) {
-            return priorities.containsKey(instance);
         }
     }
 }

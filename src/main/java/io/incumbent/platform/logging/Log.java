@@ -23,10 +23,6 @@ public final class Log {
     /** The packages whose category differs from their name. Operators rely on a category even if its code moves. */
     private static final Map<String, String> RENAMED_PACKAGES = Map.of(
             "election.monitoring", "coordinator",
-            "election.redis.client", "redis",
-            "platform.config.file", "config",
-            "platform.database.driver", "database.connection",
-            "run.job", "run",
             "webhook.intake.buffer", "intake",
             "webhook.intake.rejection", "intake",
             "webhook.intake.schedule", "intake",

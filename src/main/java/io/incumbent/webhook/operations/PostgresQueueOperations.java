@@ -19,7 +19,6 @@ class PostgresQueueOperations implements QueueOperations {
     private static final String FILE = "webhook/queue_operations.sql";
     private static final SqlStatement INSERT_PAUSE = SqlStatement.load(FILE, "insert_pause");
     private static final SqlStatement DELETE_PAUSES = SqlStatement.load(FILE, "delete_pauses");
-    private static final SqlStatement SELECT_OLDER_INSTANCES = SqlStatement.load(FILE, "select_older_instances");
 
     private final ConnectionPool connections;
     private final String group;
@@ -67,9 +66,7 @@ class PostgresQueueOperations implements QueueOperations {
         if (change.execute(connection) > 0) {
             long _ = audit.add(connection, action, source, Optional.empty(), command);
         }
-        var state = new PauseState(
-                pauses(connection),
-                SELECT_OLDER_INSTANCES.with("group_name", group).query(connection, row -> row.getString(1)));
+        var state = new PauseState(pauses(connection));
         connection.commit();
         return state;
     }

@@ -49,13 +49,9 @@ public interface QueueOperations {
     /** Counts the signals that a bulk deletion would delete in one batch. */
     Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException;
 
-    /**
-     * The pauses after a command. This record is serialized directly in HTTP responses.
-     *
-     * @param olderInstances the running instances whose release ignores pauses
-     */
+    /** The pauses after a command. This record is serialized directly in HTTP responses. */
     @RegisterForReflection
-    record PauseState(List<DeliveryPause> pauses, List<String> olderInstances) {}
+    record PauseState(List<DeliveryPause> pauses) {}
 
     /**
      * The number of matching signals in one batch.

@@ -1,7 +1,6 @@
 package io.incumbent.webhook.query;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.sql.EachGroup;
 import io.incumbent.platform.database.sql.Sql;
@@ -36,19 +35,12 @@ public record RejectedWebhooks(
 
     private static final SqlStatement SELECT = SqlStatement.load("webhook/rejections.sql", "select");
 
-    /** Returns a lookup by group name, newest entry first. There are none before the database has been migrated. */
+    /** Returns a lookup by group name, newest entry first. */
     static Function<String, List<RejectedWebhooks>> readEach(QueryRunner runner, EachGroup groups) {
         var query = SELECT.with("group_name", EachGroup.Column.NAME)
                 .with("max_age_ms", MAX_AGE)
                 .with("limit", MAX_ENTRIES);
-        try {
-            return runner.queryEach(groups, query, RejectedWebhooks::fromRow);
-        } catch (DatabaseUnavailableException e) {
-            if (e.isMissingColumn()) {
-                return _ -> List.of();
-            }
-            throw e;
-        }
+        return runner.queryEach(groups, query, RejectedWebhooks::fromRow);
     }
 
     private static RejectedWebhooks fromRow(ResultSet row) throws SQLException {

@@ -58,9 +58,7 @@ class JobNoticeTest {
     }
 
     @Test
-    void appearsDuringARunEvenBeforeMigration16() throws Exception {
-        instance.execute("DROP TABLE leadership_jobs");
-
+    void appearsDuringARun() throws Exception {
         assertThat(commandsWithNotice()).containsExactly("pause", "cordon");
     }
 

@@ -213,24 +213,6 @@ class OperatorServiceTest {
         }
     }
 
-    @Test
-    void rejectsCordonOfOlderVersionInstance() throws SQLException {
-        var leader = startCluster(2);
-        var olderInstance = testBed.start(0).stream()
-                .filter(instance -> instance != leader)
-                .findFirst()
-                .orElseThrow();
-        testBed.execute("UPDATE instance_metadata SET takes_orders = false");
-
-        var command = new Command(
-                OperatorAction.CORDON, Optional.of(olderInstance.identity().instance()), Optional.empty(), "somebody");
-
-        assertThat(operatorService(leader).cordonOrUncordon(command))
-                .isInstanceOfSatisfying(
-                        Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.detail()).contains("runs an older release"));
-    }
-
     private static void blockDrain(TestCoordinator leader, CountDownLatch drainStarted, CountDownLatch drainAllowed) {
         leader.handover()
                 .initialize(

@@ -1,6 +1,7 @@
 package io.incumbent.api.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.incumbent.election.history.LeadershipQueries;
@@ -9,11 +10,10 @@ import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.PostgresLeadershipQueries;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshot.Failure;
-import io.incumbent.election.status.StatusEvaluator;
-import io.incumbent.election.status.StatusReader;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.driver.PostgresFailure;
 import io.incumbent.platform.database.query.QueryConfig;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.stores.NeedsServers;
@@ -44,11 +44,12 @@ class WorkStatementsTest {
     @BeforeEach
     void insertRows() {
         database.execute("""
-                INSERT INTO instance_metadata (instance, group_name, hostname, version, started_at, last_heartbeat_at,
+                INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version, started_at,
+                                               last_heartbeat_at,
                                                stale_after, work, work_stable_at)
-                VALUES ('a', '%1$s', 'h', '1', 'epoch', 'epoch', '1 h', 'stopped', 'epoch'),
-                       ('b', '%1$s', 'h', '1', now(), now(), '1 h', 'stopping', NULL),
-                       ('c', 'other', 'h', '1', now(), now(), '1 h', 'running', now());
+                VALUES (false, 'a', '%1$s', 'h', '1', 'epoch', 'epoch', '1 h', 'stopped', 'epoch'),
+                       (false, 'b', '%1$s', 'h', '1', now(), now(), '1 h', 'stopping', NULL),
+                       (false, 'c', 'other', 'h', '1', now(), now(), '1 h', 'running', now());
                 INSERT INTO leadership_history (group_name, term, bid, instance, hostname, gained_at, gained_reason,
                                                 lost_at, lost_reason, work_overran)
                 VALUES ('%1$s', 1, 'b/1', 'b', 'h', now(), 'elected', now(), 'failed', false),
@@ -93,17 +94,10 @@ class WorkStatementsTest {
     }
 
     @Test
-    void reportsNoWorkBeforeMigration() throws SQLException {
-        database.execute(
-                "DROP TABLE work_failures, leadership_jobs CASCADE",
-                "ALTER TABLE instance_metadata DROP work, DROP work_stable_at",
-                "ALTER TABLE leadership_history DROP work_overran");
+    void outdatedSchemaIsReportedAsNeedingAMigration() throws SQLException {
+        database.execute("ALTER TABLE instance_metadata DROP work_started_at");
 
-        var status = StatusEvaluator.evaluate(
-                new StatusReader(queries, Optional::empty).evidence(identity.group(), Optional.empty()));
-
-        assertThat(status.leader()).isNotNull();
-        assertThat(status.work()).isNull();
-        assertThat(commands.slowStop(3)).isEmpty();
+        assertThatThrownBy(queries::work)
+                .satisfies(e -> assertThat(PostgresFailure.of(e).explanation()).contains("incumbent migrate"));
     }
 }

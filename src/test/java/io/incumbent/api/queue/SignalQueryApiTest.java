@@ -114,12 +114,9 @@ class SignalQueryApiTest {
         queue.calls().clear();
 
         get("/signals?cursor=" + nextCursor).statusCode(200);
-        // The same cursor in the encoding that older versions use.
-        get("/signals?cursor=AZql0HwefTmfADscDV5vcA").statusCode(200);
 
         assertThat(queue.calls())
-                .hasSize(2)
-                .containsOnly("newest 51 Filter[status=Optional.empty, source=Optional.empty,"
+                .containsExactly("newest 51 Filter[status=Optional.empty, source=Optional.empty,"
                         + " key=Optional.empty, before=Optional[019aa5d0-7c1e-7d39-9f00-3b1c0d5e6f70]]");
         queue.setSignalCount(2);
         get("/signals?limit=2").body("next", nullValue()).body("signals", hasSize(2));

@@ -22,12 +22,12 @@ public class TestQueueOperations implements QueueOperations {
 
     @Override
     public PauseState pause(Optional<String> source, QueueCommand command) {
-        return new PauseState(List.of(new DeliveryPause(source, Instant.EPOCH, command.reason())), List.of());
+        return new PauseState(List.of(new DeliveryPause(source, Instant.EPOCH, command.reason())));
     }
 
     @Override
     public Optional<PauseState> resume(Optional<String> source, QueueCommand command) {
-        return Optional.of(new PauseState(List.of(), List.of()));
+        return Optional.of(new PauseState(List.of()));
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.Pgpool;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.ReleasedDatabase;
 import io.incumbent.stores.TestConnections;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,8 +60,9 @@ class PostgresChecksTest {
 
     private static final String INSERT_INSTANCE = """
             INSERT INTO instance_metadata
-                (instance, group_name, hostname, version, stale_after, connections_max, ttl, margin, heartbeat)
-            VALUES ('%s', '%s', 'host', '%s', '1 hour', 24, '%s', '1s', '2s')
+                (can_consent, instance, group_name, hostname, version, stale_after, connections_max, ttl, margin,
+                 heartbeat)
+            VALUES (false, '%s', '%s', 'host', '%s', '1 hour', 24, '%s', '1s', '2s')
             """;
 
     private final PostgresServer server = PostgresServer.shared();
@@ -135,6 +137,14 @@ class PostgresChecksTest {
     }
 
     @Test
+    void failsWhileInstancesOfAnOldBuildAreRunning() {
+        var url = ReleasedDatabase.restoreRunning(server, "f42a9e5");
+
+        assertResult(check(url), "postgresql.schema", FAILED, "web-2-4fbab9c0 (group orders)", "Stop them");
+        assertResult(check(ReleasedDatabase.restore(server, "a50987a")), "postgresql.schema", OK, "version: 0");
+    }
+
+    @Test
     void findsProblemsBeforeFirstMigration() {
         var url = server.newDatabase();
         var other = newRole(url, "");
@@ -178,9 +188,10 @@ class PostgresChecksTest {
         var url = installed(server);
         var user = newRole(url, "CONNECTION LIMIT 97");
         PostgresServer.execute(url, "GRANT SELECT ON ALL TABLES IN SCHEMA public TO " + user, """
-                INSERT INTO instance_metadata (instance, group_name, hostname, version, stale_after, connections_max,
+                INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version, stale_after,
+                                               connections_max,
                                                nonce, name, ttl, margin, heartbeat, candidacy)
-                SELECT 'job-' || n, 'group-' || n % 20, 'host', '1', '1 hour', 2,
+                SELECT false, 'job-' || n, 'group-' || n % 20, 'host', '1', '1 hour', 2,
                        gen_random_uuid(), 'job', '10s', '1s', '3s', 'standing'
                   FROM generate_series(1, 40) n
                 """);

@@ -60,7 +60,7 @@ class RideThroughOutlookTest {
     private Role role = SampleRoles.LEADER;
 
     @ParameterizedTest
-    @CsvSource({"SILENT, stopped sending heartbeats", "CANNOT_CONSENT, cannot consent", "UNREPORTED, earlier version"})
+    @CsvSource({"SILENT, stopped sending heartbeats", "CANNOT_CONSENT, cannot consent"})
     void namesInstanceThatWouldNotConsent(Prospect prospect, String reason) {
         assertThat(poll(prospect).orElseThrow()).startsWith("standby ").contains(reason);
         assertThat(poll(Prospect.CONSENTS)).isEmpty();

@@ -224,34 +224,6 @@ class HandoverMachineTest {
     }
 
     @Test
-    void standbyOfEarlierReleaseIsNominatedInItsOwnFormat() {
-        request(1, OPERATOR);
-        var standbys = new Standbys(List.of("a"), List.of("a"), Map.of(), Map.of(), GroupWork.UNKNOWN);
-
-        assertThat(send(new HandoverEvent.StandbysListed(now, Optional.of(standbys))))
-                .containsExactly(DRAIN);
-        assertThat(drained())
-                .containsExactly(new Publish(Notification.parse("nominated a 7").orElseThrow()));
-        assertThat(notified(Notification.parse("accepted a 7").orElseThrow()))
-                .containsExactly(stepDown(EndReason.STEPPED_DOWN, Optional.of("a")));
-    }
-
-    @Test
-    void nomineeRepliesToEarlierReleaseInItsOwnFormat() {
-        become(STANDBY);
-        var nomination =
-                (HandoverMessage) Notification.parse("nominated self 7").orElseThrow();
-        notified(nomination);
-
-        assertThat(send(new HandoverEvent.ClaimPrepared(nomination, true)))
-                .singleElement()
-                .isInstanceOfSatisfying(
-                        Publish.class,
-                        sent -> assertThat(sent.notification().text()).isEqualTo("accepted self 7"));
-        assertThat(notified(nomination)).containsExactly(new PrepareClaim(nomination));
-    }
-
-    @Test
     void nomineeRepliesOnceToBacklogOfRepeatedRequests() {
         become(STANDBY);
         notified(NOMINATION);

@@ -288,8 +288,9 @@ class HistoryAndInstancesTest {
 
     private void insertInstance(String instance, String heartbeatAge, String staleAfter) {
         PostgresServer.execute(url, """
-                INSERT INTO instance_metadata (instance, group_name, hostname, version, last_heartbeat_at, stale_after)
-                VALUES ('%1$s', 'orders', 'host-of-%1$s', '1.2.3', clock_timestamp() - interval '%2$s', '%3$s')
+                INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version,
+                                               last_heartbeat_at, stale_after)
+                VALUES (false, '%1$s', 'orders', 'host-of-%1$s', '1.2.3', clock_timestamp() - interval '%2$s', '%3$s')
                 """.formatted(instance, heartbeatAge, staleAfter));
     }
 

@@ -33,8 +33,9 @@ class HistoryRetentionJobTest {
                 url,
                 "INSERT INTO leadership_history SELECT 'orders', t, 'x/1', 'x', 'h', now() - interval '500 days',"
                         + " 'elected', now() - interval '400 days', 'expired' FROM generate_series(1, 1200) t",
-                "INSERT INTO instance_metadata (instance, group_name, hostname, version, last_heartbeat_at)"
-                        + " SELECT 'i-' || n, 'orders', 'h', '1', now() - interval '2 days'"
+                "INSERT INTO instance_metadata"
+                        + " (can_consent, instance, group_name, hostname, version, last_heartbeat_at)"
+                        + " SELECT false, 'i-' || n, 'orders', 'h', '1', now() - interval '2 days'"
                         + " FROM generate_series(1, 700) n");
         leader = FencedTestLeadership.at(url, "a");
         leader.acquireLeadership();

@@ -197,8 +197,9 @@ class HistoryRetentionTest {
     }
 
     private static void insertStaleInstance(String instance, String group, String heartbeatAge) {
-        store.execute(
-                "INSERT INTO instance_metadata (instance, group_name, hostname, version, last_heartbeat_at) VALUES ('"
-                        + instance + "', '" + group + "', 'h', '1', now() - interval '" + heartbeatAge + "')");
+        store.execute("INSERT INTO instance_metadata"
+                + " (can_consent, instance, group_name, hostname, version, last_heartbeat_at)"
+                + " VALUES (false, '" + instance + "', '" + group + "', 'h', '1', now() - interval '"
+                + heartbeatAge + "')");
     }
 }

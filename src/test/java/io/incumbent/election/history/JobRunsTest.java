@@ -329,9 +329,10 @@ class JobRunsTest {
     private void insertInstance(String instance, String candidacy, String uptime) {
         PostgresServer.execute(url, """
                 INSERT INTO instance_metadata
-                    (instance, group_name, hostname, version, started_at, last_heartbeat_at, stale_after, ttl,
+                    (can_consent, instance, group_name, hostname, version, started_at, last_heartbeat_at,
+                     stale_after, ttl,
                      candidacy)
-                VALUES ('%s', 'orders', 'h', '1', now() - interval '%s', now(), '1 h', '10 min', '%s')
+                VALUES (false, '%s', 'orders', 'h', '1', now() - interval '%s', now(), '1 h', '10 min', '%s')
                 """.formatted(instance, uptime, candidacy));
     }
 

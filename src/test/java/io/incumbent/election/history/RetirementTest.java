@@ -43,8 +43,9 @@ class RetirementTest {
                 INSERT INTO leadership (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at)
                 SELECT 'old', 4, 'old-1/1', 'old-1', 'h', at, at, at FROM (SELECT now() - interval '1 min') t (at);
                 INSERT INTO instance_metadata
-                    (instance, group_name, hostname, version, last_heartbeat_at, stale_after, ride_through_obstacle)
-                VALUES ('old-1', 'old', 'h', '1', now() - interval '9 days', '1 ms', 'Disabled.');
+                    (can_consent, instance, group_name, hostname, version, last_heartbeat_at, stale_after,
+                     ride_through_obstacle)
+                VALUES (false, 'old-1', 'old', 'h', '1', now() - interval '9 days', '1 ms', 'Disabled.');
                 INSERT INTO leadership_jobs (group_name) VALUES ('old')""");
     }
 
@@ -87,7 +88,8 @@ class RetirementTest {
     @Test
     void waitsForJobThatIsRegistering() throws Exception {
         var result = retireDuring("""
-                INSERT INTO instance_metadata (instance, group_name, hostname, version) VALUES ('n', 'old', 'h', '1');
+                INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version)
+                VALUES (false, 'n', 'old', 'h', '1');
                 INSERT INTO leadership_jobs (group_name) SELECT 'old' WHERE false""");
 
         assertThat(result).isInstanceOf(Retirement.Running.class);

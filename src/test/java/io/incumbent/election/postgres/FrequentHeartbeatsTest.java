@@ -47,18 +47,6 @@ class FrequentHeartbeatsTest {
     }
 
     @Test
-    void instanceOfOlderReleaseIsAvailableUntilItIsStale() throws SQLException {
-        register("a");
-        store.execute("UPDATE instance_metadata SET nonce = '2bf64cbb'");
-
-        ageHeartbeats("119 min");
-        assertThat(standbys()).isOne();
-
-        ageHeartbeats("2 min");
-        assertThat(standbys()).isZero();
-    }
-
-    @Test
     void crashedLeaderIsNotCountedAsStandbyAfterTakeover() throws SQLException {
         var crashed = register("a");
         crashed.claimOrFail(1);

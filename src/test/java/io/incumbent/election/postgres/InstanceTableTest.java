@@ -74,8 +74,9 @@ class InstanceTableTest {
         try (var faster = PostgresServer.connect(store.url);
                 var statement = faster.createStatement()) {
             faster.setAutoCommit(false);
-            statement.execute("INSERT INTO instance_metadata (instance, group_name, hostname, version, nonce)"
-                    + " VALUES ('" + id + "', 'orders', 'host', '1', 'a')");
+            statement.execute(
+                    "INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version, nonce)"
+                            + " VALUES (false, '" + id + "', 'orders', 'host', '1', 'a')");
             var result = CompletableFuture.supplyAsync(slower::register);
             await("the slower registration waits for the lock")
                     .until(() -> store.rows("SELECT count(*) FROM pg_stat_activity"
@@ -100,8 +101,9 @@ class InstanceTableTest {
     void rejectsRegistrationWhenExistingRowHasNoNonce() {
         var instance = newInstance("a", 1);
         var id = instance.identity.instance();
-        store.execute("INSERT INTO instance_metadata (instance, group_name, hostname, version) VALUES ('" + id
-                + "', 'orders', 'host', '1')");
+        store.execute(
+                "INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version) VALUES (false, '"
+                        + id + "', 'orders', 'host', '1')");
 
         assertThat(instance.register()).isEmpty();
     }

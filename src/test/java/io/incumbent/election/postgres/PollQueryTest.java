@@ -141,7 +141,6 @@ class PollQueryTest {
             member.writeHeartbeat();
         }
         store.execute(
-                "UPDATE instance_metadata SET can_consent = NULL WHERE instance = 'UNREPORTED'",
                 "UPDATE instance_metadata SET last_heartbeat_at = now() - 2 * heartbeat WHERE instance = 'SILENT'");
 
         assertThat(leader.poll(Set.of(), Optional.empty())

@@ -12,7 +12,6 @@ import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,8 +62,7 @@ class PromotedReplicaTest {
                 instance.leadershipTable.work(),
                 instance.leadershipTable.timing(),
                 LeaseStoreType.POSTGRESQL,
-                Duration.ofSeconds(20),
-                new SecureRandom());
+                Duration.ofSeconds(20));
 
         try (var connection = PostgresServer.connect(database.url)) {
             table.claim(connection, instance.bid(1), Term.NONE, Continuity.NONE);

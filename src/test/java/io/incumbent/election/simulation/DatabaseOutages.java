@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The ways in which a group that rides through can lose PostgreSQL, and the instances that predate that feature. */
+/** The ways in which a group that rides through can lose PostgreSQL. */
 final class DatabaseOutages {
 
     private final Simulation simulation;
@@ -16,7 +16,6 @@ final class DatabaseOutages {
     private Optional<Split> split = Optional.empty();
     private int stalls;
     private boolean rowLocked;
-    private boolean nextIsReleasedVersion;
 
     /** Instances that are cut off from PostgreSQL, together with a Redis primary that has been replaced. */
     private record Split(List<SimulatedInstance> instances, FakeLease oldPrimary) {}
@@ -118,16 +117,5 @@ final class DatabaseOutages {
         return stalls > 0
                 || stalledInstances.contains(instance)
                 || simulation.zones().commitsStall(instance);
-    }
-
-    /** Starts an instance that never consents, and that takes the notification of a request for a release. */
-    void startReleasedVersion() {
-        nextIsReleasedVersion = true;
-        simulation.startInstance();
-        nextIsReleasedVersion = false;
-    }
-
-    boolean startsReleasedVersion() {
-        return nextIsReleasedVersion;
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
  */
 enum Exemption {
     /** P11: Redis broke the assumption of ride-through. This alone ends a run. See {@link ConsentAssumption}. */
-    ACKNOWLEDGED_LEASE_LOST(new Budget("outage-swarm|outage-upgrade-swarm", 1)),
+    ACKNOWLEDGED_LEASE_LOST(new Budget("outage-swarm", 1)),
     /** A zone failed with both primaries, and PostgreSQL hides its timeline. Terms may then repeat. */
     TERM_LOST_WITH_HIDDEN_TIMELINE(new Budget("zone-lost-terms", 100)),
     /** Production never reuses an ID. Such runs check safety, but not recovery, the status or the successor. */
@@ -47,7 +47,6 @@ enum Exemption {
     STATUS_DURING_RIDE_THROUGH(
             new Budget("outage-leader-only", 50),
             new Budget("outage-swarm", 75),
-            new Budget("outage-upgrade-swarm", 1),
             new Budget("outage-(shutdown|notifications|step-down|limit|row-lock|late-reconnect|two-primaries)", 100),
             new Budget("zone-(lost-terms|unknown-standbys|lost-renewal)|promotion-ride-through", 100)),
     /** Because of clock drift, PostgreSQL may see the validity period end up to one margin early. */
@@ -58,8 +57,6 @@ enum Exemption {
     /** The age of a timestamp is wrong if the database clock has been set back since. */
     STATUS_AFTER_CLOCK_SET_BACK(
             new Budget("swarm", 20), new Budget("sessions|.*-swarm|clocks-back|endless-record", 33)),
-    /** An earlier release sends few heartbeats, so its crashed instances are listed until they are stale. */
-    STATUS_OF_EARLIER_RELEASE(new Budget("promotion-swarm", 5), new Budget(".*swarm", 2)),
     /** After its last failure, the work must run for a while before the status clears. That time is checked instead. */
     STATUS_WHILE_WORK_RECOVERS(new Budget("swarm|promotion-swarm|unhealthy", 1)),
     /** Priorities and the preference for the previous leader only delay bids, which settings or drift can outweigh. */

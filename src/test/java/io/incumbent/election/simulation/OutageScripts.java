@@ -41,13 +41,6 @@ final class OutageScripts {
         }
     }
 
-    void runSwarmWithReleasedVersion() {
-        outages.startReleasedVersion();
-        if (survivesRandomFaults()) {
-            recovery.requireLeaderRecord("after the faults");
-        }
-    }
-
     /** Returns false if the run has ended early, because it broke an assumption of the guarantee. */
     private boolean survivesRandomFaults() {
         try {
@@ -119,20 +112,6 @@ final class OutageScripts {
                         .minus(limit.multipliedBy(3).dividedBy(4)));
         simulation.runFor(limit.plus(ttl));
         require(leader.verifiedRecord().equals(record), Invariant.PREVIOUS_LEADER_RESUMES, leader + " did not resume");
-    }
-
-    void includeReleasedVersion() {
-        var leader = settle();
-        outages.startReleasedVersion();
-        simulation.runFor(ttl);
-        outages.interrupt(ttl.multipliedBy(2));
-        requireStopWithin(
-                leader,
-                simulation
-                        .parameters()
-                        .realDurationOnSlowestClock(leader.timing().trust()));
-        simulation.runFor(ttl.multipliedBy(3));
-        recovery.requireLeaderRecord("after the outage");
     }
 
     /** Only the leader loses PostgreSQL, its responses, or its durable commits. */

@@ -101,8 +101,6 @@ enum PlantedBug {
     STATUS_IGNORES_TERM_EXPIRY,
     /** The status lists a crashed instance as a standby until its heartbeat is stale. */
     STATUS_WAITS_UNTIL_STALE,
-    /** The status expects a heartbeat within every TTL even from an older release, so a running standby flaps. */
-    STATUS_ASSUMES_FREQUENT_HEARTBEATS,
 
     /** A session client measures its deadline from the response instead of from the request. */
     CLIENT_COUNTS_FROM_THE_RESPONSE,

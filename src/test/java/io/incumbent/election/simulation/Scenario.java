@@ -140,12 +140,10 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             recovery("copied-database", 40, SMALL, RecoveryCheck::checkCopiedDatabase),
             recovery("unhealthy", 20, uses(Feature.HEALTH_CHECKS), RecoveryCheck::checkUnhealthyApplications),
             outageSwarm("outage-swarm", 40, OutageScripts::runSwarm),
-            outageSwarm("outage-upgrade-swarm", 10, OutageScripts::runSwarmWithReleasedVersion),
             outage("outage-shutdown", 12, ANY_WORK, OutageScripts::shutDownStandby),
             outage("outage-notifications", 3, ANY_WORK, OutageScripts::loseNotifications),
             outage("outage-step-down", 5, NO_WORK, OutageScripts::stepDownAfterOutage),
             outage("outage-limit", 2, NO_WORK, OutageScripts::exceedLimit),
-            outage("outage-upgrade", 6, ANY_WORK, OutageScripts::includeReleasedVersion),
             outage("outage-leader-only", 18, ANY_WORK, OutageScripts::cutOffLeader),
             outage("outage-row-lock", 3, ANY_WORK, OutageScripts::lockRow),
             outage(

@@ -12,7 +12,6 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.session.Sessions;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.store.LeaseStoreType;
-import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Threads;
 import io.incumbent.election.wiring.ElectionFactory;
 import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
@@ -102,8 +101,7 @@ final class SimulatedInstance {
         this.simulation = simulation;
         this.clock = clock;
         this.leaseStore = simulation.leaseModes().drawLeaseStore();
-        this.supportsConsent =
-                leaseStore == Store.REDIS && !simulation.outages().startsReleasedVersion();
+        this.supportsConsent = leaseStore == Store.REDIS;
         var drawn = simulation.parameters().drawTiming(simulation.random(), leaseStore);
         var outageLimit = simulation.parameters().timing().databaseOutageLimit();
         this.timing =
@@ -263,8 +261,7 @@ final class SimulatedInstance {
             return; // It has not subscribed yet, and its ID may belong to another instance.
         }
         requestRate.onNotification();
-        boolean understood = supportsConsent || !text.equals(Notification.CONSENT_REQUESTED_TEXT);
-        ((SimulatedSubscription) election.subscription()).dispatcher().onMessage(understood ? text : "unknown");
+        ((SimulatedSubscription) election.subscription()).dispatcher().onMessage(text);
     }
 
     /** Returns whether a planted bug makes the release depend on a leader flag that has already been cleared. */

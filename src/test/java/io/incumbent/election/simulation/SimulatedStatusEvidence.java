@@ -49,16 +49,8 @@ final class SimulatedStatusEvidence {
     }
 
     /** Has the same ratio to the simulated heartbeat interval, which is one TTL, as the default settings. */
-    static Duration staleAfter(SimulatedInstance instance) {
+    private static Duration staleAfter(SimulatedInstance instance) {
         return instance.timing().ttl().multipliedBy(3);
-    }
-
-    /**
-     * Returns whether the status sees a heartbeat every renew interval. In runs without operators, it sees only the
-     * less frequent heartbeats of an older release.
-     */
-    boolean hasFrequentHeartbeats() {
-        return simulation.operators().isEnabled();
     }
 
     void recordHeartbeat(SimulatedInstance instance) {
@@ -141,15 +133,12 @@ final class SimulatedStatusEvidence {
                 NOW,
                 toInstant(heartbeat.databaseTime()),
                 staleAfter(heartbeat.instance()),
-                bug == PlantedBug.STATUS_ASSUMES_FREQUENT_HEARTBEATS
-                        || (bug != PlantedBug.STATUS_WAITS_UNTIL_STALE && hasFrequentHeartbeats()),
                 store.candidacy(id),
                 0,
                 heartbeat.instance().advertisement().workKind(),
-                true,
                 false,
                 store.termExpiredAt(id).map(this::toInstant),
-                Optional.of(timing.ttl()),
+                bug == PlantedBug.STATUS_WAITS_UNTIL_STALE ? Optional.empty() : Optional.of(timing.ttl()),
                 Optional.of(timing.margin()),
                 Optional.of(timing.renewInterval()),
                 Optional.of(new RideThroughRow(

@@ -155,9 +155,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public Poll poll(Set<Long> rejectedCommands, Optional<String> nominee) {
-        if (self.database().statusEvidence().hasFrequentHeartbeats()) {
-            self.database().statusEvidence().recordHeartbeat(self);
-        }
+        self.database().statusEvidence().recordHeartbeat(self);
         self.database().workTables().heartbeat(self.identity());
         self.database().statusEvidence().recordStoreError(self);
         var poll = self.database()

@@ -145,11 +145,8 @@ final class StatusChecker {
                 long lastSeenAt = row.leader()
                         ? simulation.stores().leadershipStore().grantedAt()
                         : evidence.lastHeartbeatAt(instance);
-                var limit = row.leader() || evidence.hasFrequentHeartbeats()
-                        ? instance.timing().ttl()
-                        : SimulatedStatusEvidence.staleAfter(instance);
                 require(
-                        !hasElapsed(limit, lastSeenAt),
+                        !hasElapsed(instance.timing().ttl(), lastSeenAt),
                         Invariant.STATUS_DETECTS_CRASH,
                         instance + " has crashed",
                         status);
@@ -169,10 +166,7 @@ final class StatusChecker {
 
         boolean listsAll =
                 running.stream().filter(id -> !standbys.contains(id)).allMatch(id -> heartbeatsMayPrecedeRenewal(id));
-        boolean listsNoOthers = standbys.stream().allMatch(id -> running.contains(id) || heartbeatMayLookRecent(id))
-                || simulation.excuses(
-                        Exemption.STATUS_OF_EARLIER_RELEASE,
-                        !simulation.stores().statusEvidence().hasFrequentHeartbeats());
+        boolean listsNoOthers = standbys.stream().allMatch(id -> running.contains(id) || heartbeatMayLookRecent(id));
         require(
                 names(status, leader)
                         && listsAll

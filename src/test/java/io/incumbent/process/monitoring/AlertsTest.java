@@ -200,10 +200,7 @@ class AlertsTest {
     @Test
     void runbookQueriesAreValid() throws SQLException {
         var queries = Stream.of(
-                        "docs/runbooks.md",
-                        "docs/operations/disaster-recovery.md",
-                        "docs/operations/postgresql.md",
-                        "docs/reference/earlier-builds.md")
+                        "docs/runbooks.md", "docs/operations/disaster-recovery.md", "docs/operations/postgresql.md")
                 .flatMap(document -> Document.read(Path.of(document)).blocks().stream())
                 .filter(block -> block.language().equals("sql") && block.text().startsWith("SELECT"))
                 .toList();

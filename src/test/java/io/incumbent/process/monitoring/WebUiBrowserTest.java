@@ -44,8 +44,8 @@ class WebUiBrowserTest {
                 SELECT id, 'orders', source, 'evt_' || right(id::text, 12), sha256('{}'), '{}', at, 'web-0' FROM past)
             INSERT INTO deliveries (signal, group_name, source, status, finished_at)
             SELECT id, 'orders', source, 'COMPLETED', at + interval '10 minutes' FROM past;
-            INSERT INTO instance_metadata (instance, group_name, hostname, version, last_heartbeat_at)
-            VALUES ('web-0-0a1b2c3d', 'orders', 'web-0', '0.1.0', now() - interval '20 hours')
+            INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version, last_heartbeat_at)
+            VALUES (false, 'web-0-0a1b2c3d', 'orders', 'web-0', '0.1.0', now() - interval '20 hours')
             """;
 
     @Test

@@ -106,8 +106,8 @@ class RemoteExposureTest {
                 instance, new Call("POST", "/leadership/pause"), OPERATOR, "{\"reason\": \"%s\"}".formatted(REASON));
         assertThat(paused.status()).isEqualTo(200);
         PostgresServer.execute(cluster.setting("INCUMBENT_DATABASE_URL"), """
-                INSERT INTO instance_metadata (instance, group_name, hostname, version, address)
-                VALUES ('other-0a1b2c3d', '%s', 'other', '0.2.0', '%s:8081')""".formatted(GROUP, ADDRESS));
+                INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version, address)
+                VALUES (false, 'other-0a1b2c3d', '%s', 'other', '0.2.0', '%s:8081')""".formatted(GROUP, ADDRESS));
         return Map.of(
                 "/{group}", "/" + GROUP,
                 "/{term}", "/" + cluster.leaderTerm(instance),

@@ -47,7 +47,10 @@ class ReleasedDatabasesTest {
     @ParameterizedTest
     @ValueSource(strings = {"a50987a", "f42a9e5", "c889c71d"})
     void preservesDataAndDeliversPendingSignals(String release) throws Exception {
-        var url = ReleasedDatabase.restore(PostgresServer.shared(), release);
+        // Only the latest release may still be running during the migration.
+        var url = release.equals("c889c71d")
+                ? ReleasedDatabase.restoreRunning(PostgresServer.shared(), release)
+                : ReleasedDatabase.restore(PostgresServer.shared(), release);
         var before = snapshotData(url);
         try (var redis = RedisServer.start();
                 var target = HttpReceiver.start();

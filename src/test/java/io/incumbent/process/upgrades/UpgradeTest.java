@@ -53,8 +53,6 @@ class UpgradeTest {
             "efdb89f3",
             "123238c0",
             "2d37b251",
-            "888cc0f8",
-            "41453148",
             "2e6134af",
             "ec34139b",
             "c889c71d");
@@ -137,6 +135,9 @@ class UpgradeTest {
                 }
                 deployment.deploy(scenario.release());
                 deployment.nameGroupAfterRejectedStart();
+                if (!scenario.release().equals(RELEASES.getLast())) {
+                    deployment.requireRejectedMigration();
+                }
                 var gaps = new ArrayList<>(List.of(deployment.deploy(CURRENT_BUILD)));
 
                 if (scenario.release().equals(RELEASES.getLast())) {
@@ -192,6 +193,12 @@ class UpgradeTest {
                 if (!scenario.rolling()) {
                     stop(old);
                 }
+                if (scenario.release().equals(FIRST_RELEASE) && release.equals(CURRENT_BUILD)) {
+                    await("the heartbeats are stale, because the first release does not record a stop")
+                            .atMost(TIMEOUT)
+                            .until(() -> cluster.rows("SELECT instance FROM incumbent.instances WHERE NOT stale")
+                                    .isEmpty());
+                }
                 if (scenario.roles() == 2 && release.equals(CURRENT_BUILD)) {
                     migrate(release);
                 }
@@ -224,10 +231,22 @@ class UpgradeTest {
             return "%.2f".formatted(gap.join() / 1e9);
         }
 
+        void requireRejectedMigration() throws IOException {
+            var job = startMigration(CURRENT_BUILD);
+            assertThat(job.exit().join()).as(cluster.log(job)).isOne();
+            assertThat(cluster.log(job)).containsPattern("instances=\"\\S+ \\(group default\\), \\S+ \\(group");
+        }
+
         void migrate(String release) throws IOException {
-            cluster.useProgram(executableOf(release).toAbsolutePath());
-            var job = cluster.run(Map.of("INCUMBENT_DATABASE_USERNAME", AdministratorSetup.OWNER), "migrate");
+            var job = startMigration(release);
             assertThat(job.exit().join()).as(cluster.log(job)).isZero();
+        }
+
+        private InstanceProcess startMigration(String release) throws IOException {
+            cluster.useProgram(executableOf(release).toAbsolutePath());
+            return cluster.run(
+                    scenario.roles() == 2 ? Map.of("INCUMBENT_DATABASE_USERNAME", AdministratorSetup.OWNER) : Map.of(),
+                    "migrate");
         }
 
         private static boolean supportsSources(String release) {

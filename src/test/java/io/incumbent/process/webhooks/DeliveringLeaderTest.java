@@ -131,7 +131,7 @@ class DeliveringLeaderTest {
             }
             PostgresServer.execute(database, """
                     UPDATE leadership SET term = %d, bid = 'other/1', instance = 'other',
-                      renewed_at = clock_timestamp(), stamp = 'x', ttl = '2 s',
+                      renewed_at = clock_timestamp(), ttl = '2 s',
                       expires_at = clock_timestamp() + interval '2 s'
                     """.formatted(term + 5));
             return Reply.status(412);
@@ -174,8 +174,8 @@ class DeliveringLeaderTest {
                 INSERT INTO leadership_history
                 VALUES ('%1$s', 0, 'x/1', 'x', 'h', now() - interval '2 h', 'elected', \
                 now() - interval '1 h', 'expired');
-                INSERT INTO instance_metadata (instance, group_name, hostname, version, last_heartbeat_at)
-                VALUES ('x', '%1$s', 'h', '1', now() - interval '1 h');
+                INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version, last_heartbeat_at)
+                VALUES (false, 'x', '%1$s', 'h', '1', now() - interval '1 h');
                 INSERT INTO signals (id, group_name, source, key, body_digest, body, received_by)
                 VALUES ('01900000-0000-7000-8000-000000000000', '%1$s', 'default', 'old', '', '', 'x');
                 INSERT INTO deliveries (signal, group_name, source, status, finished_at)

@@ -86,15 +86,6 @@ class QueueOperationsTest {
     }
 
     @Test
-    void pauseReportsInstancesThatIgnoreIt() throws SQLException {
-        queue.execute(("INSERT INTO instance_metadata (instance, group_name, hostname, version, stale_after, ttl)"
-                        + " VALUES ('released', '%s', 'h', '0.1.0', '1 hour', '1 hour')")
-                .formatted(worker.fenced().identity().group()));
-
-        assertThat(operations.pause(SHOP, COMMAND).olderInstances()).containsExactly("released");
-    }
-
-    @Test
     void replayKeepsTheOrderOfArrivalAheadOfWaitingSignals() throws SQLException {
         var expected = new ArrayList<>(queue.insertSignals("k", "k", "k"));
         completeAll();

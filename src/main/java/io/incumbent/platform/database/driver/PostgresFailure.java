@@ -57,7 +57,7 @@ public enum PostgresFailure implements FailureKind {
     STARTING_OR_STOPPING("PostgreSQL is starting up or shutting down", "Wait for it to become available"),
     SESSION_ENDED("PostgreSQL terminated an idle session", "This process was paused or is starved of resources"),
     TABLES_MISSING(
-            "The database user cannot find Incumbent's tables",
+            "The database user cannot find Incumbent's tables, or they are outdated",
             "Run `incumbent migrate`, or grant the user USAGE on the schema and set its search_path"),
     SCHEMA_MISSING(
             "The database user cannot access any schema", "Grant the user USAGE on the schema and set its search_path"),
@@ -148,7 +148,7 @@ public enum PostgresFailure implements FailureKind {
             case SqlStates.ADMIN_SHUTDOWN, SqlStates.CRASH_SHUTDOWN, SqlStates.CANNOT_CONNECT_NOW ->
                 STARTING_OR_STOPPING;
             case SqlStates.IDLE_SESSION_TIMEOUT, SqlStates.IDLE_IN_TRANSACTION_SESSION_TIMEOUT -> SESSION_ENDED;
-            case SqlStates.UNDEFINED_TABLE -> TABLES_MISSING;
+            case SqlStates.UNDEFINED_TABLE, SqlStates.UNDEFINED_COLUMN -> TABLES_MISSING;
             case SqlStates.INVALID_SCHEMA_NAME -> SCHEMA_MISSING;
             case SqlStates.PROTOCOL_VIOLATION, SqlStates.CONNECTION_REJECTED -> URL_REFUSED;
             case SqlStates.UNEXPECTED_DRIVER_ERROR -> OTHER;

@@ -40,6 +40,7 @@ public final class SqlStates {
     public static final String INVALID_SCHEMA_NAME = "3F000";
     static final String DEADLOCK_DETECTED = "40P01";
     public static final String INSUFFICIENT_PRIVILEGE = "42501";
+    static final String UNDEFINED_COLUMN = "42703";
     static final String UNDEFINED_TABLE = "42P01";
     static final String DISK_FULL = "53100";
     static final String OUT_OF_MEMORY = "53200";

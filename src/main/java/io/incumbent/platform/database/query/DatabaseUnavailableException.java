@@ -14,10 +14,6 @@ public final class DatabaseUnavailableException extends RuntimeException {
         return hasSqlState("42P01");
     }
 
-    public boolean isMissingColumn() {
-        return hasSqlState("42703");
-    }
-
     public boolean isMissingPrivilege() {
         return hasSqlState("42501");
     }

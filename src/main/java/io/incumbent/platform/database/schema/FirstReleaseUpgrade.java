@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * tables, so the migration history must be rewritten too before Flyway reads it. The whole upgrade runs in one
  * transaction.
  *
- * <p>Instances of the first release that are still running can no longer become the leader afterward, because they
- * could not store signals in the new tables.
+ * <p>Instances of the first release that were paused or partitioned can no longer become the leader afterward,
+ * because they could not store signals in the new tables.
  */
 final class FirstReleaseUpgrade {
 

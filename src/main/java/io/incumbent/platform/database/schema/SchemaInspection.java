@@ -62,6 +62,11 @@ public record SchemaInspection(
         }
     }
 
+    /** Returns the running instances that prevent the pending migrations. */
+    public Optional<Diagnosis> findOldInstances(Connection connection, SchemaVersion version) throws SQLException {
+        return OldInstances.find(connection, version);
+    }
+
     /** Returns the existing objects that have the same names as objects that the pending migrations create. */
     public Optional<Diagnosis> findNameConflicts(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);

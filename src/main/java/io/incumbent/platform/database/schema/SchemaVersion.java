@@ -19,11 +19,15 @@ import org.flywaydb.core.api.MigrationVersion;
  * because Flyway would read every migration file even when there is nothing to migrate.
  *
  * @param message describes both versions and how to resolve a mismatch. It is empty if the schema is current.
+ * @param requiresStop whether the instances that use the schema must be stopped before it is migrated
  */
-public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
+public record SchemaVersion(Compatibility compatibility, Diagnosis message, boolean requiresStop) {
 
     /** The version of the latest migration in this release. */
-    public static final int REQUIRED_VERSION = 30;
+    public static final int REQUIRED_VERSION = 31;
+
+    /** The oldest schema version whose instances may keep running during a migration. */
+    private static final int OLDEST_ROLLING_VERSION = 25;
 
     /** Differs from Flyway's default table name, so that an application in the same schema can use Flyway too. */
     static final String HISTORY_TABLE = "incumbent_schema_history";
@@ -63,16 +67,17 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
     static SchemaVersion read(Connection connection, SchemaConfig config, String programVersion) throws SQLException {
         var configuredSchema = config.name();
         if (configuredSchema.isPresent() && !SchemaLocation.exists(connection, configuredSchema.get())) {
-            return behind(NOT_INSTALLED);
+            return behind(NOT_INSTALLED, /* requiresStop= */ false);
         }
         boolean hasHistory = Sql.queryFirst(connection, HISTORY_EXISTS, row -> row.getBoolean(1))
                 .orElseThrow(() -> new SQLException(
                         "the search_path contains no schema that the user can access", SqlStates.INVALID_SCHEMA_NAME));
         if (!hasHistory) {
-            return behind(NOT_INSTALLED);
+            return behind(NOT_INSTALLED, /* requiresStop= */ false);
         }
         if (FirstReleaseUpgrade.isNeeded(connection)) {
-            return behind("0"); // The first release used the same version numbers for other migrations.
+            // The first release used the same version numbers for other migrations.
+            return behind("0", /* requiresStop= */ true);
         }
         var applied = queryStrings(connection, SELECT_APPLIED_VERSIONS);
         var known = IntStream.rangeClosed(1, REQUIRED_VERSION)
@@ -83,12 +88,14 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
                     applied.getLast(), programVersion, queryStrings(connection, SELECT_MIN_COMPATIBLE_RELEASES));
         }
         if (applied.size() == REQUIRED_VERSION) {
-            return new SchemaVersion(Compatibility.CURRENT, Diagnosis.of("", ""));
+            return new SchemaVersion(Compatibility.CURRENT, Diagnosis.of("", ""), /* requiresStop= */ false);
         }
-        return behind(applied.isEmpty() ? NOT_INSTALLED : applied.getLast());
+        return applied.isEmpty()
+                ? behind(NOT_INSTALLED, /* requiresStop= */ false)
+                : behind(applied.getLast(), applied.size() < OLDEST_ROLLING_VERSION);
     }
 
-    private static SchemaVersion behind(String foundVersion) {
+    private static SchemaVersion behind(String foundVersion, boolean requiresStop) {
         return new SchemaVersion(
                 Compatibility.BEHIND,
                 Diagnosis.of(
@@ -96,7 +103,8 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
                                 "Run `incumbent migrate`, or set the user's search_path to the schema that contains"
                                         + " the tables.")
                         .with("found", foundVersion)
-                        .with("needed", REQUIRED_VERSION));
+                        .with("needed", REQUIRED_VERSION),
+                requiresStop);
     }
 
     /**
@@ -123,7 +131,8 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
         return new SchemaVersion(
                 usable ? Compatibility.NEWER : Compatibility.TOO_NEW,
                 Diagnosis.of("the schema is newer than this release.", advice + ".")
-                        .withDetails(details));
+                        .withDetails(details),
+                /* requiresStop= */ false);
     }
 
     /** Returns the latest of the releases, or empty if any of them is not a valid version. */

@@ -120,11 +120,7 @@ record SetupSteps(
             SchemaLock.beginTransaction(connection, config, lockTimeout);
         }
         var lockHolder = SchemaLock.lockOrDescribeHolder(connection, identity.instance());
-        boolean appliedAll = false;
-        // Another instance may have migrated before this one acquired the lock.
-        if (lockHolder.isEmpty() && readVersion(connection).compatibility() == Compatibility.BEHIND) {
-            appliedAll = migrate(connection, pending);
-        }
+        boolean appliedAll = lockHolder.isEmpty() && migrate(connection, pending);
         // Commits the transaction, if there is one. After an exception, closing the connection rolls it back.
         connection.setAutoCommit(true);
         SchemaLock.useSingleMessages(connection, false);
@@ -136,10 +132,18 @@ record SetupSteps(
     }
 
     /**
-     * Applies pending migrations and returns whether all are done. If the session is lost, the lock is released and the
-     * migration in progress is rolled back.
+     * Applies pending migrations and returns whether this call applied the last one. If the session is lost, the lock
+     * is released and the migration in progress is rolled back.
      */
     private boolean migrate(Connection connection, Migrations pending) throws SQLException, SetupException {
+        var version = readVersion(connection);
+        if (version.compatibility() != Compatibility.BEHIND) {
+            return false; // Another instance migrated before this one acquired the lock.
+        }
+        var oldInstances = OldInstances.find(connection, version);
+        if (oldInstances.isPresent()) {
+            throw new SetupException(oldInstances.get());
+        }
         status.advanceTo(DatabaseState.MIGRATING, "applying migrations");
         int previousTimeout = connection.getNetworkTimeout();
         var migrationTimeout = config.statementTimeout().plus(NETWORK_TIMEOUT);

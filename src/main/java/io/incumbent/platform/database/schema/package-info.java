@@ -21,6 +21,7 @@
  *       is already ready keeps running and checks again at its next startup.
  *   <li>A session lock does not work behind a pooler in transaction mode. Behind any pooler, each migration therefore
  *       runs in a transaction that takes the lock and rereads the version. Instances may take turns.
+ *   <li>A schema below version 25 is migrated only after its instances have stopped. See {@code OldInstances}.
  *   <li>Nothing is created if a name is already taken, or if another schema already contains Incumbent's tables.
  * </ul>
  *

@@ -39,6 +39,7 @@ class SeveralBuffersTest {
             group.advance(5);
         }
 
+        var recoveredAt = group.leader.rows("SELECT now()").getFirst();
         group.recover(first);
         group.recover(second);
 
@@ -49,7 +50,10 @@ class SeveralBuffersTest {
                 .endsWith("t");
         assertThat(group.leader.rows("SELECT now() - received_at > '15 s' FROM signals"))
                 .containsOnly("t");
-        assertThat(delays()).allMatch(millis -> millis > 0 && millis <= 5000);
+        assertThat(group.leader.rows("SELECT due_at BETWEEN '%s'::timestamptz + '1 s' AND now() + '5 s' FROM deliveries"
+                        .formatted(recoveredAt)))
+                .as("the signals wait for the other buffers")
+                .containsOnly("t");
     }
 
     @Test
@@ -81,11 +85,5 @@ class SeveralBuffersTest {
         group.recover("b");
 
         assertThat(group.queue()).containsExactly("first", "second", "third", "fourth");
-    }
-
-    private List<Long> delays() {
-        return group.leader.rows("SELECT wait_ms FROM deliveries").stream()
-                .map(Long::valueOf)
-                .toList();
     }
 }
