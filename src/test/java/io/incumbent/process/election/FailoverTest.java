@@ -152,7 +152,7 @@ class FailoverTest {
         successor.awaitLog("Installed features");
         var installed = Pattern.compile("Installed features: \\[(.*)]").matcher(cluster.log(successor));
         assertThat(installed.find()).isTrue();
-        var documented = Document.read(Path.of("CONTRIBUTING.md")).firstColumnWith("cdi");
+        var documented = Document.read(Path.of("docs/maintaining.md")).firstColumnWith("cdi");
 
         assertThat(documented).containsExactlyInAnyOrder(installed.group(1).split(", ", -1));
     }
