@@ -1,7 +1,6 @@
 package io.incumbent.election.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.incumbent.Extended;
 import io.incumbent.election.WorkKind;
@@ -13,13 +12,11 @@ import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.platform.kubernetes.ApiException;
 import io.incumbent.platform.kubernetes.KubernetesFailure;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -160,21 +157,7 @@ class AdoptionGateTest {
     @TestFactory
     @Extended
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
-        var core = new MutatedCore(MUTANTS, directory);
-        return MUTANTS.stream()
-                .map(mutant -> dynamicTest(
-                        mutant.name(), () -> core.assertDetected(mutant, AdoptionGateTest.class, mutant.violation())));
-    }
-
-    /** Called reflectively, inside the class loader that contains the mutant. */
-    static boolean detects(String test) throws ReflectiveOperationException {
-        try {
-            AdoptionGateTest.class.getDeclaredMethod(test).invoke(new AdoptionGateTest());
-            return false;
-        } catch (InvocationTargetException e) {
-            var failure = e.getCause() instanceof CompletionException wrapped ? wrapped.getCause() : e.getCause();
-            return failure instanceof AssertionError || failure instanceof InvariantViolation;
-        }
+        return new MutatedCore(MUTANTS, directory).detectionsByTestsOf(AdoptionGateTest.class);
     }
 
     private static void simulate(Consumer<AdoptedWorkload> script) {

@@ -1,7 +1,5 @@
 package io.incumbent.election.simulation;
 
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
-
 import io.incumbent.Extended;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import java.io.IOException;
@@ -250,10 +248,7 @@ class CoreMutantTest {
 
     @TestFactory
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
-        var core = new MutatedCore(MUTANTS, directory);
-        return MUTANTS.stream()
-                .map(mutant -> dynamicTest(
-                        mutant.name(), () -> core.assertDetected(mutant, CoreMutantTest.class, mutant.violation())));
+        return new MutatedCore(MUTANTS, directory).detectionsBy(CoreMutantTest.class);
     }
 
     /** Called reflectively, inside the class loader that contains the mutant. */

@@ -1,7 +1,6 @@
 package io.incumbent.election.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.incumbent.Extended;
 import io.incumbent.election.WorkKind;
@@ -11,14 +10,12 @@ import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.StatusEvaluator;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -228,22 +225,7 @@ class InstanceWithoutWorkTest {
     @TestFactory
     @Extended
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
-        var core = new MutatedCore(MUTANTS, directory);
-        return MUTANTS.stream()
-                .map(mutant -> dynamicTest(
-                        mutant.name(),
-                        () -> core.assertDetected(mutant, InstanceWithoutWorkTest.class, mutant.violation())));
-    }
-
-    /** Called reflectively, inside the class loader that contains the mutant. */
-    static boolean detects(String test) throws ReflectiveOperationException {
-        try {
-            InstanceWithoutWorkTest.class.getDeclaredMethod(test).invoke(new InstanceWithoutWorkTest());
-            return false;
-        } catch (InvocationTargetException e) {
-            var failure = e.getCause() instanceof CompletionException wrapped ? wrapped.getCause() : e.getCause();
-            return failure instanceof AssertionError || failure instanceof InvariantViolation;
-        }
+        return new MutatedCore(MUTANTS, directory).detectionsByTestsOf(InstanceWithoutWorkTest.class);
     }
 
     /** Runs a script on a group whose first host leads. It receives the name of the host without work. */

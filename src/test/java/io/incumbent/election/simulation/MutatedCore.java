@@ -1,22 +1,26 @@
 package io.incumbent.election.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.sun.source.tree.MethodTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.DynamicTest;
 
 /**
  * A copy of the code, in a separate class loader, in which one mutant at a time is active. A mutated method contains
@@ -47,6 +51,32 @@ public final class MutatedCore {
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .as("the exit code of the compiler")
                 .isZero();
+    }
+
+    /** Returns a test for each mutant, which passes its violation to the {@code detects} method of the class. */
+    public Stream<DynamicTest> detectionsBy(Class<?> detector) {
+        return mutants.stream()
+                .map(mutant -> dynamicTest(mutant.name(), () -> assertDetected(mutant, detector, mutant.violation())));
+    }
+
+    /** Returns a test for each mutant. Its violation names the method of the test class that must fail. */
+    Stream<DynamicTest> detectionsByTestsOf(Class<?> testClass) {
+        return mutants.stream()
+                .map(mutant -> dynamicTest(
+                        mutant.name(),
+                        () -> assertDetected(mutant, MutatedCore.class, testClass.getName(), mutant.violation())));
+    }
+
+    /** Called reflectively, inside the class loader that contains the mutant. */
+    static boolean detects(String testClass, String test) throws ReflectiveOperationException {
+        var type = Class.forName(testClass);
+        try {
+            type.getDeclaredMethod(test).invoke(type.getDeclaredConstructor().newInstance());
+            return false;
+        } catch (InvocationTargetException e) {
+            var failure = e.getCause() instanceof CompletionException wrapped ? wrapped.getCause() : e.getCause();
+            return failure instanceof AssertionError || failure instanceof InvariantViolation;
+        }
     }
 
     /** Activates the mutant, and calls the copy of the method {@code static boolean detects(String...)} in a class. */

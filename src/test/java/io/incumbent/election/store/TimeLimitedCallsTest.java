@@ -41,10 +41,6 @@ class TimeLimitedCallsTest {
             OUTAGE_THRESHOLD,
             now::get);
 
-    /**
-     * After recovering, a leader only renews its term and no longer reads it. A successful write must therefore clear
-     * an earlier read failure.
-     */
     @Test
     void attributesLeaseFailuresToPostgresqlWithoutRedis() {
         var postgresOnly = new TimeLimitedCalls(
@@ -70,6 +66,10 @@ class TimeLimitedCallsTest {
                 .isFalse();
     }
 
+    /**
+     * After recovering, a leader only renews its term and no longer reads it. A successful write must therefore clear
+     * an earlier read failure.
+     */
     @Test
     void successfulWriteClearsReadFailure() {
         simulateOutage(CallKind.TERM_READ);

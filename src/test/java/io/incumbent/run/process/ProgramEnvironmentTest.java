@@ -13,26 +13,36 @@ class ProgramEnvironmentTest {
 
     private static final Set<String> CREDENTIALS = Set.of("DATABASE_URL", "quarkus.redis.password");
 
+    enum Settings {
+        WITHHELD,
+        PASSED
+    }
+
+    enum Binary {
+        INSTALLED,
+        PORTABLE
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "false, false, incumbent.sources.my-shop.secret=1, ''",
-        "false, false, QUARKUS_REDIS_PASSWORD=1, ''",
-        "false, false, incumbent_database_password=1, ''",
-        "false, false, _PROD_INCUMBENT_DATABASE_URL=1, ''",
-        "false, false, %prod.incumbent.database.url=1, ''",
-        "false, false, DATABASE_URL=1, ''",
-        "true, false, DATABASE_URL=1, DATABASE_URL=1",
-        "false, true, PROGRAM:quarkus.redis.password=1, quarkus.redis.password=1",
-        "false, false, MY_INCUMBENT_URL=1, MY_INCUMBENT_URL=1",
-        "false, false, _=/bin/incumbent-run, _=/bin/incumbent-run",
-        "false, false, QUARKUS_HTTP_PORT=1, QUARKUS_HTTP_PORT=1",
-        "false, false, PROGRAM:A=1, PROGRAM:A=1",
-        "true, false, incumbent.sources.my-shop.secret=1, incumbent.sources.my-shop.secret=1",
-        "true, true, QUARKUS_HTTP_PORT=1, ''",
-        "true, true, PROGRAM:INCUMBENT_QUARKUS_HTTP_PORT=1, INCUMBENT_QUARKUS_HTTP_PORT=1"
+        "WITHHELD, INSTALLED, incumbent.sources.my-shop.secret=1, ''",
+        "WITHHELD, INSTALLED, QUARKUS_REDIS_PASSWORD=1, ''",
+        "WITHHELD, INSTALLED, incumbent_database_password=1, ''",
+        "WITHHELD, INSTALLED, _PROD_INCUMBENT_DATABASE_URL=1, ''",
+        "WITHHELD, INSTALLED, %prod.incumbent.database.url=1, ''",
+        "WITHHELD, INSTALLED, DATABASE_URL=1, ''",
+        "PASSED, INSTALLED, DATABASE_URL=1, DATABASE_URL=1",
+        "WITHHELD, PORTABLE, PROGRAM:quarkus.redis.password=1, quarkus.redis.password=1",
+        "WITHHELD, INSTALLED, MY_INCUMBENT_URL=1, MY_INCUMBENT_URL=1",
+        "WITHHELD, INSTALLED, _=/bin/incumbent-run, _=/bin/incumbent-run",
+        "WITHHELD, INSTALLED, QUARKUS_HTTP_PORT=1, QUARKUS_HTTP_PORT=1",
+        "WITHHELD, INSTALLED, PROGRAM:A=1, PROGRAM:A=1",
+        "PASSED, INSTALLED, incumbent.sources.my-shop.secret=1, incumbent.sources.my-shop.secret=1",
+        "PASSED, PORTABLE, QUARKUS_HTTP_PORT=1, ''",
+        "PASSED, PORTABLE, PROGRAM:INCUMBENT_QUARKUS_HTTP_PORT=1, INCUMBENT_QUARKUS_HTTP_PORT=1"
     })
-    void keepsSettingsFromTheProgram(boolean passSettings, boolean portable, String variable, String expected) {
-        assertThat(new ProgramEnvironment(passSettings, portable, CREDENTIALS)
+    void keepsSettingsFromTheProgram(Settings settings, Binary binary, String variable, String expected) {
+        assertThat(new ProgramEnvironment(settings == Settings.PASSED, binary == Binary.PORTABLE, CREDENTIALS)
                         .translate(variable)
                         .orElse(""))
                 .isEqualTo(expected);

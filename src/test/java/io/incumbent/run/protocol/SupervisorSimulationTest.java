@@ -1,7 +1,6 @@
 package io.incumbent.run.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.incumbent.Extended;
 import io.incumbent.election.simulation.CoreMutant;
@@ -74,11 +73,7 @@ public class SupervisorSimulationTest {
     @Extended
     @TestFactory
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
-        var core = new MutatedCore(MUTANTS, directory);
-        return MUTANTS.stream()
-                .map(mutant -> dynamicTest(
-                        mutant.name(),
-                        () -> core.assertDetected(mutant, SupervisorSimulationTest.class, mutant.violation())));
+        return new MutatedCore(MUTANTS, directory).detectionsBy(SupervisorSimulationTest.class);
     }
 
     private static CoreMutant mutant(String original, String mutated, String violation) {

@@ -574,7 +574,8 @@ class HttpDeliveryTest {
     }
 
     private static Duration retryDelay(Outcome outcome) {
-        return outcome instanceof Outcome.Failed failed ? failed.delay() : Duration.ofDays(-1);
+        assertThat(outcome).isInstanceOf(Outcome.Failed.class);
+        return ((Outcome.Failed) outcome).delay();
     }
 
     private static String outcomeLabel(Outcome outcome) {
