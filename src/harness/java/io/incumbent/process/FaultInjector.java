@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /** Kills, freezes and reconfigures instances one at a time, and waits for a leader after each fault. */
@@ -35,102 +37,79 @@ public final class FaultInjector {
 
     private record Leader(InstanceProcess process, long term) {}
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-    private final RestartingCluster cluster;
+    private final InstanceCluster cluster;
+    private final Consumer<InstanceProcess> onStart;
+    private final Map<InstanceProcess, Map<String, String>> overrides = new HashMap<>();
     private final List<Resumption> resumptions = new ArrayList<>();
-    private int kills;
-    private int pauses;
-    private int switches;
+    private final List<InstanceProcess> killed = new ArrayList<>();
 
-    public FaultInjector(RestartingCluster cluster) {
+    /** Creates an injector that passes each instance that it starts to {@code onStart}. */
+    public FaultInjector(InstanceCluster cluster, Consumer<InstanceProcess> onStart) {
         this.cluster = cluster;
+        this.onStart = onStart;
     }
 
-    public void inject(InstanceFault fault) throws IOException {
+    public void inject(InstanceFault fault) throws IOException, InterruptedException {
+        var leader = awaitLeader();
+        var standby = cluster.others(leader.process()).getFirst();
         switch (fault) {
-            case KILL_LEADER -> kill(awaitLeader(Optional.empty()));
-            case PAUSE_LEADER -> pauseLeader();
-            case KILL_STANDBY -> kill(cluster.standby().orElseThrow());
-            case PAUSE_STANDBY -> pauseStandby();
-            case SWITCH_TO_POSTGRESQL -> switchInstance(Map.of(InstanceCluster.LEASE_STORE, "postgresql"));
-            case SWITCH_TO_REDIS -> switchInstance(Map.of());
+            case KILL_LEADER -> kill(leader.process());
+            case PAUSE_LEADER -> pauseUntilReplaced(leader);
+            case KILL_STANDBY -> kill(standby);
+            case PAUSE_STANDBY ->
+                Faults.during(
+                        standby::pause, InstanceCluster.TTL.multipliedBy(4).dividedBy(3), standby::resume);
+            case SWITCH_TO_POSTGRESQL -> switchInstance(leader, Map.of(InstanceCluster.LEASE_STORE, "postgresql"));
+            case SWITCH_TO_REDIS -> switchInstance(leader, Map.of());
         }
     }
 
     /** Switches the leader last, so that a fault before that forces a failover from one lease store to the other. */
-    private void switchInstance(Map<String, String> settings) throws IOException {
-        var leader = awaitLeader(Optional.empty());
-        var instance = cluster.running().stream()
-                .filter(candidate -> !cluster.overrides(candidate).equals(settings))
-                .min(Comparator.comparing(leader::equals))
+    private void switchInstance(Leader leader, Map<String, String> settings) throws IOException {
+        var instance = cluster.instances().stream()
+                .filter(candidate ->
+                        !overrides.getOrDefault(candidate, Map.of()).equals(settings))
+                .min(Comparator.comparing(leader.process()::equals))
                 .orElseThrow();
-        cluster.stop(instance);
-        switches++;
-        cluster.addInstance(settings);
-        cluster.awaitAllResponding();
+        instance.stop();
+        instance.awaitExit();
+        cluster.kill(instance); // Only removes it from the cluster.
+        start(settings);
+        awaitAllResponding();
     }
 
     private void kill(InstanceProcess instance) throws IOException {
+        killed.add(instance);
         cluster.kill(instance);
-        kills++;
-        awaitLeader(Optional.of(instance));
-        cluster.addInstance(cluster.overrides(instance));
+        awaitLeader();
+        start(overrides.getOrDefault(instance, Map.of()));
+    }
+
+    private void start(Map<String, String> settings) throws IOException {
+        var instance = cluster.start(settings);
+        overrides.put(instance, settings);
+        onStart.accept(instance);
     }
 
     /** Freezes the leader until another instance takes over, so that it resumes with a stale term. */
-    private void pauseLeader() throws IOException {
-        var leader = awaitLeaderAndTerm(Optional.empty());
-        var process = leader.process();
-        process.pause();
-        pauses++;
-        long resumedAt;
-        try {
-            awaitLeader(Optional.of(process));
-        } finally {
-            resumedAt = System.nanoTime();
-            process.resume();
-        }
-        cluster.awaitResponse(process);
+    private void pauseUntilReplaced(Leader leader) throws IOException {
+        leader.process().pause();
+        awaitLeader();
+        long resumedAt = System.nanoTime();
+        leader.process().resume();
+        cluster.awaitView(leader.process());
         resumptions.add(new Resumption(leader.term(), resumedAt, System.nanoTime()));
     }
 
-    private void pauseStandby() throws IOException {
-        var standby = cluster.standby().orElseThrow();
-        standby.pause();
-        pauses++;
-        long resumeAt = System.nanoTime()
-                + InstanceCluster.TTL.multipliedBy(4).dividedBy(3).toNanos();
-        try {
-            Awaitility.await("the standby to stay frozen for longer than the TTL")
-                    .pollInSameThread()
-                    .atMost(TIMEOUT)
-                    .until(() -> System.nanoTime() > resumeAt);
-        } finally {
-            standby.resume();
-        }
-    }
-
-    /**
-     * Waits for a leader and returns it.
-     *
-     * @param excluded an instance to ignore even if it reports being the leader
-     */
-    InstanceProcess awaitLeader(Optional<InstanceProcess> excluded) {
-        return awaitLeaderAndTerm(excluded).process();
-    }
-
-    private Leader awaitLeaderAndTerm(Optional<InstanceProcess> excluded) {
+    /** Ignores a frozen instance. Unlike {@link InstanceCluster#awaitLeader}, it does not wait for the standbys. */
+    private Leader awaitLeader() {
         return Awaitility.await("a leader")
                 .pollDelay(Duration.ZERO)
-                .pollInterval(POLL_INTERVAL)
+                .pollInterval(Duration.ofMillis(20))
                 .pollInSameThread()
-                .atMost(TIMEOUT)
+                .atMost(InstanceCluster.START_TIMEOUT)
                 .until(
-                        () -> cluster.running().stream()
-                                .filter(instance ->
-                                        excluded.filter(instance::equals).isEmpty())
+                        () -> cluster.instances().stream()
                                 .flatMap(instance ->
                                         cluster.term(instance).map(term -> new Leader(instance, term)).stream())
                                 .findFirst(),
@@ -138,16 +117,17 @@ public final class FaultInjector {
                 .orElseThrow();
     }
 
-    public int kills() {
-        return kills;
+    /** Waits until every instance has opened its ports and can reach the database. */
+    public void awaitAllResponding() {
+        Awaitility.await("all instances to respond")
+                .atMost(InstanceCluster.START_TIMEOUT)
+                .pollInSameThread()
+                .until(() -> cluster.instances().stream()
+                        .allMatch(instance -> cluster.client().status(instance.httpPort(), "/signals?limit=1") == 200));
     }
 
-    public int switches() {
-        return switches;
-    }
-
-    public int pauses() {
-        return pauses;
+    public List<InstanceProcess> killed() {
+        return killed;
     }
 
     public List<Resumption> resumptions() {

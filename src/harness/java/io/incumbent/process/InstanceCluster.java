@@ -13,13 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -86,7 +86,7 @@ public final class InstanceCluster implements AutoCloseable {
 
     private final ProcessGroup processes;
     private final Map<String, String> environment;
-    private final List<InstanceProcess> instances = new ArrayList<>();
+    private final List<InstanceProcess> instances = new CopyOnWriteArrayList<>();
     private final Map<InstanceProcess, Path> logs = new ConcurrentHashMap<>();
     private final LeadershipClient client = new LeadershipClient(Duration.ofSeconds(20));
     private final List<String> wrapper;
@@ -320,11 +320,22 @@ public final class InstanceCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** Returns the instance's term if it reports that it is the leader. */
+    public Optional<Long> term(InstanceProcess instance) {
+        return view(instance)
+                .filter(LeadershipView::isLeader)
+                .map(view -> view.term().orElseThrow());
+    }
+
     /** Asserts that the instance is the leader, without waiting for it to become one, and returns its term. */
     public long leaderTerm(InstanceProcess instance) {
         var view = awaitView(instance);
         assertThat(view.isLeader()).as(() -> view + "\n" + instance.logTail(8)).isTrue();
         return view.term().orElseThrow();
+    }
+
+    public List<InstanceProcess> instances() {
+        return List.copyOf(instances);
     }
 
     public List<InstanceProcess> leaders() {
@@ -367,10 +378,8 @@ public final class InstanceCluster implements AutoCloseable {
                 .until(() -> client.history(instance.httpPort(), terms), history -> history.size() == terms);
     }
 
-    private String logTails() {
-        var tails = new StringBuilder();
-        instances.forEach(instance -> tails.append(instance.logTail(8)).append("\n--\n"));
-        return tails.toString();
+    public String logTails() {
+        return instances.stream().map(instance -> instance.logTail(15)).collect(Collectors.joining("\n--\n"));
     }
 
     @Override

@@ -139,12 +139,12 @@ public final class InstanceProcess {
     /** Sends SIGSTOP, which freezes the process and leaves its connections open. */
     public void pause() throws IOException {
         paused = true;
-        signal("STOP");
+        signal(process, "STOP");
     }
 
     /** Sends SIGCONT. */
     public void resume() throws IOException {
-        signal("CONT");
+        signal(process, "CONT");
         paused = false;
     }
 
@@ -152,9 +152,13 @@ public final class InstanceProcess {
         return paused;
     }
 
-    private void signal(String name) throws IOException {
+    /** Sends an OS signal, such as {@code STOP}, unless the process has exited and its ID may have been reused. */
+    public static void signal(Process process, String name) throws IOException {
+        if (!process.isAlive()) {
+            return;
+        }
         try {
-            new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + pid())
+            new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process.pid())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start()

@@ -30,7 +30,7 @@ public final class SignalSenders {
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final RestartingCluster cluster;
+    private final ReadinessBalancer balancer;
     private final List<PlannedSignal> signals;
     private final boolean sendToAnyInstance;
     private final boolean ordered;
@@ -48,12 +48,12 @@ public final class SignalSenders {
      * @param sendToAnyInstance whether every instance accepts signals, rather than only the leader
      */
     public SignalSenders(
-            RestartingCluster cluster,
+            ReadinessBalancer balancer,
             List<PlannedSignal> signals,
             Duration duration,
             boolean sendToAnyInstance,
             boolean ordered) {
-        this.cluster = cluster;
+        this.balancer = balancer;
         this.signals = signals;
         this.sendToAnyInstance = sendToAnyInstance;
         this.ordered = ordered;
@@ -127,9 +127,9 @@ public final class SignalSenders {
 
     private Optional<InstanceProcess> selectTarget(PlannedSignal signal, boolean firstAttempt) {
         if (signal.standbyFirst() && firstAttempt) {
-            return cluster.standby();
+            return balancer.standby();
         }
-        return sendToAnyInstance ? cluster.randomInstance() : cluster.readyInstance();
+        return sendToAnyInstance ? balancer.randomInstance() : balancer.readyInstance();
     }
 
     private boolean trySend(HttpClient http, InstanceProcess target, PlannedSignal signal, SendLog sendLog) {

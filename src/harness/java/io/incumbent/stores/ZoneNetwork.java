@@ -1,5 +1,7 @@
 package io.incumbent.stores;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +17,10 @@ public final class ZoneNetwork {
     private final NetworkNamespace bridge;
     private final List<Zone> zones = new ArrayList<>();
 
+    /** Skips the test unless this process may create network namespaces. */
     public ZoneNetwork(ProcessGroup processes, int size) throws IOException {
+        var probe = new ProcessBuilder("unshare", "--net", "true").start();
+        assumeTrue(probe.onExit().join().exitValue() == 0, "requires permission to create network namespaces");
         bridge = new NetworkNamespace(processes);
         bridge.configure("link add name bridge0 up type bridge");
         for (int number = 1; number <= size; number++) {
@@ -24,11 +29,6 @@ public final class ZoneNetwork {
         for (var zone : zones) {
             attach(zone);
         }
-    }
-
-    /** Returns whether this process may create network namespaces. */
-    public static boolean isPermitted() throws IOException, InterruptedException {
-        return new ProcessBuilder("unshare", "--net", "true").start().waitFor() == 0;
     }
 
     private void attach(Zone zone) throws IOException {

@@ -1,15 +1,16 @@
 package io.incumbent.process.chaos;
 
+import io.incumbent.process.Faults;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.OutageSettings;
+import io.incumbent.process.StoreProxies;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
-import io.incumbent.stores.TcpProxy;
+import io.incumbent.stores.TestConnections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,13 +84,7 @@ final class CronChaos implements AutoCloseable {
         }
     }
 
-    private record Host(String name, Path runtimeDirectory, TcpProxy postgres, TcpProxy redis) {
-
-        void setPartitioned(boolean partitioned) {
-            postgres.setBlackhole(partitioned);
-            redis.setBlackhole(partitioned);
-        }
-    }
+    private record Host(String name, Path runtimeDirectory, StoreProxies proxies) {}
 
     private final PostgresServer postgres;
     private final RedisServer redis;
@@ -119,7 +114,7 @@ final class CronChaos implements AutoCloseable {
         for (int i = 1; i <= HOSTS; i++) {
             var name = "host-" + i;
             var directory = Files.createDirectory(processes.directory().resolve(name));
-            hosts.add(new Host(name, directory, new TcpProxy(postgres.port()), new TcpProxy(redis.port())));
+            hosts.add(new Host(name, directory, new StoreProxies(postgres, database, redis)));
         }
         JOBS.forEach(job -> invocations.put(job, new CopyOnWriteArrayList<>()));
     }
@@ -176,11 +171,7 @@ final class CronChaos implements AutoCloseable {
                 "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY", host.runtimeDirectory().toString(),
                 "QUARKUS_LOG_CONSOLE_LEVEL", "ERROR",
                 "DURATION", Double.toString(duration.toMillis() / 1000.0)));
-        var url = database.replace(
-                ":" + postgres.port() + "/", ":" + host.postgres().port() + "/");
-        environment.putAll(InstanceCluster.storeEnvironment(postgres, url, redis));
-        environment.put(
-                "INCUMBENT_REDIS_HOSTS", "redis://127.0.0.1:" + host.redis().port());
+        environment.putAll(host.proxies().environment);
         var arguments = List.of(
                 "run",
                 "--once",
@@ -200,7 +191,7 @@ final class CronChaos implements AutoCloseable {
     private boolean inject(Fault fault, List<CronInvocation> tick, SplittableRandom random)
             throws IOException, InterruptedException {
         var duration = periods(random.nextDouble(fault.testsRideThrough() ? 0.9 : 0.2, 1.8));
-        var host = hosts.get(random.nextInt(HOSTS));
+        var path = hosts.get(random.nextInt(HOSTS)).proxies();
         var victim = switch (fault) {
             case KILL_RUNNER, STOP_RUNNER, PAUSE_RUNNER -> awaitVictim(tick, CronInvocation::isRunningJob, random);
             case KILL_EARLY, PAUSE_EARLY -> awaitVictim(tick, CronInvocation::hasBegun, random);
@@ -223,14 +214,10 @@ final class CronChaos implements AutoCloseable {
                 yield true;
             }
             case PAUSE_RUNNER, PAUSE_EARLY -> {
-                process.pause();
-                Thread.sleep(duration);
-                if (process.isAlive()) {
-                    process.resume();
-                }
+                Faults.during(process::pause, duration, process::resume);
                 yield true;
             }
-            case PARTITION -> outage(() -> host.setPartitioned(true), duration, () -> host.setPartitioned(false));
+            case PARTITION -> outage(() -> path.setPartitioned(true), duration, () -> path.setPartitioned(false));
             case POSTGRES_CRASH -> outage(postgres::crash, duration, postgres::startAgain);
             case POSTGRES_FREEZE -> outage(postgres::pause, duration, postgres::resume);
             case REDIS_CRASH -> outage(redis::stop, duration, redis::startAgain);
@@ -250,22 +237,18 @@ final class CronChaos implements AutoCloseable {
         return Optional.empty();
     }
 
-    private boolean outage(Runnable begin, Duration duration, Runnable end) throws InterruptedException {
+    private boolean outage(Faults.Action begin, Duration duration, Faults.Action end)
+            throws IOException, InterruptedException {
         if (!outagePermit.tryAcquire()) {
             return false;
         }
-        begin.run();
-        try {
-            Thread.sleep(duration);
-        } finally {
-            end.run();
-            outagePermit.release();
-        }
+        Faults.during(begin, duration, end);
+        outagePermit.release();
         return true;
     }
 
     /** Waits until all invocations and faults have ended, and audits the job. */
-    CronAudit audit(String job) throws InterruptedException, ExecutionException, SQLException {
+    CronAudit audit(String job) throws InterruptedException, ExecutionException {
         invocations.values().forEach(all -> all.forEach(CronInvocation::awaitResult));
         for (var injection : injections) {
             injection.get();
@@ -275,28 +258,20 @@ final class CronChaos implements AutoCloseable {
         return new CronAudit(WINDOW, results, recordedRuns(job));
     }
 
-    private List<CronAudit.Run> recordedRuns(String job) throws SQLException {
-        try (var connection = PostgresServer.connect(database);
-                var query = connection.prepareStatement("""
-                        SELECT term, hostname, lower(run_invoked), upper(run_invoked), run_outcome IS NULL
-                          FROM leadership_history WHERE group_name = ? AND run_started_at IS NOT NULL
-                        """)) {
-            query.setString(1, job);
-            var runs = new ArrayList<CronAudit.Run>();
-            try (var rows = query.executeQuery()) {
-                while (rows.next()) {
-                    var invoked = new CronAudit.Bounds(
-                            rows.getTimestamp(3).toInstant(),
-                            rows.getTimestamp(4).toInstant());
-                    runs.add(new CronAudit.Run(rows.getLong(1), rows.getString(2), invoked, rows.getBoolean(5)));
-                }
-            }
-            return runs;
-        }
+    private List<CronAudit.Run> recordedRuns(String job) {
+        var query = """
+                SELECT term, hostname, lower(run_invoked), upper(run_invoked), run_outcome IS NULL
+                  FROM leadership_history WHERE group_name = '%s' AND run_started_at IS NOT NULL
+                """.formatted(job);
+        return TestConnections.query(database, query, row -> {
+            var invoked = new CronAudit.Bounds(
+                    row.getTimestamp(3).toInstant(), row.getTimestamp(4).toInstant());
+            return new CronAudit.Run(row.getLong(1), row.getString(2), invoked, row.getBoolean(5));
+        });
     }
 
     /** Returns whether every kind of fault has occurred, and each job has both completed and been skipped quietly. */
-    boolean hasCoveredEveryCase() throws InterruptedException, ExecutionException, SQLException {
+    boolean hasCoveredEveryCase() throws InterruptedException, ExecutionException {
         if (faultCounts.size() < Fault.values().length) {
             return false;
         }
@@ -330,9 +305,6 @@ final class CronChaos implements AutoCloseable {
         injector.shutdownNow();
         injector.close();
         processes.close();
-        for (var host : hosts) {
-            host.postgres().close();
-            host.redis().close();
-        }
+        hosts.forEach(host -> host.proxies().close());
     }
 }

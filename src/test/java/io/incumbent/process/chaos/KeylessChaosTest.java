@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
 import io.incumbent.Slice;
+import io.incumbent.process.FaultInjector;
+import io.incumbent.process.FaultInjector.InstanceFault;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
@@ -27,7 +29,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,8 +81,7 @@ class KeylessChaosTest {
 
     private final SplittableRandom random = new SplittableRandom(Slice.of(1000));
     private final Queue<List<Attempt>> events = new ConcurrentLinkedQueue<>();
-    private final List<InstanceProcess> running = new CopyOnWriteArrayList<>();
-    private final Set<InstanceProcess> killed = new HashSet<>();
+    private volatile List<InstanceProcess> running = List.of();
 
     @AutoClose
     @SuppressWarnings("NullAway.Init") // Started by the test.
@@ -91,6 +91,7 @@ class KeylessChaosTest {
     void deliversEveryAcknowledgedEventOnce() throws Exception {
         target.respondWith(_ -> HttpReceiver.Reply.status(200));
         cluster = InstanceCluster.of(settings());
+        var injector = new FaultInjector(cluster, _ -> {});
         refreshInstances();
         var faults = new ArrayList<>(List.of(Fault.values()));
         faults.addAll(List.of(Fault.STALLED_COMMITS, Fault.POSTGRESQL_RESTART));
@@ -101,7 +102,7 @@ class KeylessChaosTest {
         try {
             for (var fault : faults) {
                 awaitMoreEvents();
-                inject(fault);
+                inject(fault, injector);
             }
             awaitMoreEvents();
         } finally {
@@ -111,12 +112,12 @@ class KeylessChaosTest {
             sender.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
 
-        await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(this::verify);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> verify(injector.killed()));
         System.out.printf(
                 "chaos: %d events, %d requests, ambiguous: %s%n",
                 events.size(),
                 events.stream().mapToInt(List::size).sum(),
-                count(findCases().values().stream().flatMap(List::stream)));
+                count(findCases(injector.killed()).values().stream().flatMap(List::stream)));
     }
 
     private Map<String, String> settings() {
@@ -145,7 +146,7 @@ class KeylessChaosTest {
         var senders = new ArrayList<FutureTask<Void>>();
         for (var scheme : Scheme.values()) {
             for (int i = 0; i < SENDERS_PER_SCHEME; i++) {
-                var sender = new KeylessSender(() -> List.copyOf(running), random.split());
+                var sender = new KeylessSender(() -> running, random.split());
                 var task = new FutureTask<Void>(
                         () -> {
                             while (!stopped.get()) {
@@ -163,10 +164,7 @@ class KeylessChaosTest {
 
     private InstanceProcess refreshInstances() throws IOException {
         var leader = cluster.scaleAndAwaitLeader(2);
-        running.addAll(Stream.concat(Stream.of(leader), cluster.others(leader).stream())
-                .filter(instance -> !running.contains(instance))
-                .toList());
-        running.removeAll(killed);
+        running = cluster.instances();
         return leader;
     }
 
@@ -175,7 +173,7 @@ class KeylessChaosTest {
         await().atMost(TIMEOUT).until(() -> acknowledged().count() >= before + 60);
     }
 
-    private void inject(Fault fault) throws Exception {
+    private void inject(Fault fault, FaultInjector injector) throws Exception {
         var leader = refreshInstances();
         switch (fault) {
             case STALLED_COMMITS -> {
@@ -185,16 +183,8 @@ class KeylessChaosTest {
                 setSynchronousStandby("");
             }
             case POSTGRESQL_RESTART -> postgres.restart();
-            case FROZEN_LEADER -> {
-                leader.pause();
-                await().atMost(TIMEOUT)
-                        .until(() -> cluster.others(leader).stream().anyMatch(cluster::isLeader));
-                leader.resume();
-            }
-            case KILLED_LEADER -> {
-                killed.add(leader);
-                cluster.kill(leader);
-            }
+            case FROZEN_LEADER -> injector.inject(InstanceFault.PAUSE_LEADER);
+            case KILLED_LEADER -> injector.inject(InstanceFault.KILL_LEADER);
         }
         refreshInstances();
     }
@@ -214,8 +204,8 @@ class KeylessChaosTest {
         return events.stream().map(List::getLast).filter(attempt -> attempt.status() == 200);
     }
 
-    private void verify() {
-        var cases = findCases();
+    private void verify(List<InstanceProcess> killed) {
+        var cases = findCases(killed);
         var acknowledged = count(acknowledged().map(Attempt::content));
         var keys = new HashMap<Content, Set<String>>();
         for (var request : target.requests()) {
@@ -241,7 +231,7 @@ class KeylessChaosTest {
     }
 
     /** Compares what each sender saw with what the instance has recorded about the request. */
-    private Map<Content, List<Case>> findCases() {
+    private Map<Content, List<Case>> findCases(List<InstanceProcess> killed) {
         var recorded = Set.copyOf(cluster.rows("SELECT key FROM signal_requests"));
         var confirmed = Set.copyOf(cluster.rows("SELECT key FROM signal_requests WHERE confirmed"));
         var cases = new HashMap<Content, List<Case>>();
@@ -249,7 +239,7 @@ class KeylessChaosTest {
             Attempt next = null; // The next request of this event that was stored.
             for (var attempt : attempts.reversed()) {
                 if (recorded.contains(attempt.key())) {
-                    classify(attempt, confirmed.contains(attempt.key()), Optional.ofNullable(next))
+                    classify(attempt, confirmed.contains(attempt.key()), Optional.ofNullable(next), killed)
                             .ifPresent(found -> cases.computeIfAbsent(attempt.content(), _ -> new ArrayList<>())
                                     .add(found));
                     next = attempt;
@@ -259,7 +249,8 @@ class KeylessChaosTest {
         return cases;
     }
 
-    private Optional<Case> classify(Attempt attempt, boolean confirmed, Optional<Attempt> retry) {
+    private Optional<Case> classify(
+            Attempt attempt, boolean confirmed, Optional<Attempt> retry, List<InstanceProcess> killed) {
         if (attempt.status() == 200) {
             assertThat(confirmed || killed.contains(attempt.instance()))
                     .as("the success of %s is recorded", attempt)

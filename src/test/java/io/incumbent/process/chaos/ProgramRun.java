@@ -1,5 +1,6 @@
 package io.incumbent.process.chaos;
 
+import io.incumbent.process.sessions.WorkAudit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +23,11 @@ record ProgramRun(long term, int slot, double from, double to) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The uptime has a resolution of 10 ms, so a run may begin at the same reading at which its predecessor ended. */
+    WorkAudit.Span span() {
+        return new WorkAudit.Span("slot " + slot, term, Math.round(from * 1e6) + 1, Math.round(to * 1e6));
     }
 
     static long termOf(Path file) {

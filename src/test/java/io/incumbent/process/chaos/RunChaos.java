@@ -1,8 +1,12 @@
 package io.incumbent.process.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.process.OutageSettings;
+import io.incumbent.process.StoreProxies;
+import io.incumbent.process.sessions.WorkAudit;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.stores.RunningExecutables;
@@ -15,7 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,24 +92,14 @@ final class RunChaos implements AutoCloseable {
             done
             """;
 
-    private record Proxies(TcpProxy postgres, TcpProxy redis) {
-
-        void setPartitioned(boolean partitioned) {
-            postgres.setBlackhole(partitioned);
-            redis.setBlackhole(partitioned);
-        }
-    }
-
     private final Path records;
     private final Path shellDirectory;
     private final Path program;
     private final List<String> observedOverlaps = new CopyOnWriteArrayList<>();
     private final Thread watcher = Thread.ofPlatform().daemon().unstarted(this::watchForOverlaps);
     private final InstanceCluster cluster;
-    private final List<Proxies> proxies;
-    private final List<Map<String, String>> settings;
+    private final List<StoreProxies> proxies;
     private final List<InstanceProcess> instances = new ArrayList<>();
-    private final Map<RunFault, Integer> faultCounts = new EnumMap<>(RunFault.class);
     private int starts;
     private int survivedOutages;
     private ProgramRun latestRun = new ProgramRun(0, 0, 0, 0);
@@ -116,28 +110,11 @@ final class RunChaos implements AutoCloseable {
         this.shellDirectory = Files.createDirectory(records.resolve("shells")).toRealPath();
         this.program = Files.writeString(records.resolve("program"), PROGRAM);
         var database = postgres.newDatabase();
-        this.cluster = InstanceCluster.of(
-                InstanceCluster.withOverrides(
-                        InstanceCluster.storeEnvironment(postgres, database, redis), OUTAGE.addTo(TIMING)),
-                DROP_PRIVILEGES_PREFIX);
-        this.proxies = IntStream.range(0, INSTANCES)
-                .mapToObj(_ -> new Proxies(new TcpProxy(postgres.port()), new TcpProxy(redis.port())))
+        this.cluster = InstanceCluster.of(OUTAGE.addTo(TIMING), DROP_PRIVILEGES_PREFIX);
+        this.proxies = Stream.generate(() -> new StoreProxies(postgres, database, redis))
+                .limit(INSTANCES)
                 .toList();
-        this.settings = new ArrayList<>();
         for (int slot = 0; slot < INSTANCES; slot++) {
-            var slotProxies = proxies.get(slot);
-            settings.add(Map.of(
-                    "SLOT", Integer.toString(slot),
-                    "RECORDS", this.records.toString(),
-                    "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY",
-                            Files.createDirectory(records.resolve("slot-" + slot))
-                                    .toString(),
-                    "INCUMBENT_DATABASE_URL",
-                            database.replace(
-                                    ":" + postgres.port() + "/",
-                                    ":" + slotProxies.postgres().port() + "/"),
-                    "INCUMBENT_REDIS_HOSTS",
-                            "redis://127.0.0.1:" + slotProxies.redis().port()));
             instances.add(start(slot));
         }
         watcher.start();
@@ -148,16 +125,15 @@ final class RunChaos implements AutoCloseable {
         var shell = RunningExecutables.copyShell(
                         makeWorldWritable(Files.createTempDirectory(shellDirectory, "instance-")))
                 .toString();
+        var settings = new HashMap<>(proxies.get(slot).environment);
+        settings.put("SLOT", Integer.toString(slot));
+        settings.put("RECORDS", records.toString());
+        settings.put(
+                "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY",
+                Files.createDirectories(records.resolveSibling("slot-" + slot)).toString());
         // A name inherits every injected failure, so a permanent one would soon delay each start by a minute.
-        var name = Map.of("INCUMBENT_INSTANCE_NAME", "slot%d-%d".formatted(slot, starts++ / (2 * INSTANCES)));
-        return cluster.run(
-                InstanceCluster.withOverrides(settings.get(slot), name),
-                "run",
-                "--stop-timeout=300ms",
-                "--",
-                shell,
-                program.toString(),
-                shell);
+        settings.put("INCUMBENT_INSTANCE_NAME", "slot%d-%d".formatted(slot, starts++ / (2 * INSTANCES)));
+        return cluster.run(settings, "run", "--stop-timeout=300ms", "--", shell, program.toString(), shell);
     }
 
     private static Path makeWorldWritable(Path directory) throws IOException {
@@ -181,8 +157,8 @@ final class RunChaos implements AutoCloseable {
         }
     }
 
-    /** Injects a fault and waits until the program runs again. Only an outage lets it keep its term. */
-    void inject(RunFault fault) throws IOException, InterruptedException {
+    /** Injects a fault and returns the run that follows it. Only an outage lets it keep its term. */
+    ProgramRun inject(RunFault fault) throws IOException, InterruptedException {
         int slot = latestRun.slot();
         var instance = instances.get(slot);
         double began = ProgramRun.now();
@@ -222,7 +198,7 @@ final class RunChaos implements AutoCloseable {
                 }
             }
             case POSTGRES_OUTAGE, REDIS_OUTAGE -> {
-                beginOutage(fault == RunFault.REDIS_OUTAGE ? Proxies::redis : Proxies::postgres);
+                beginOutage(path -> fault == RunFault.REDIS_OUTAGE ? path.redis : path.postgres);
                 proxies.forEach(slotProxies -> slotProxies.setPartitioned(false));
                 double recovered = ProgramRun.now() + TTL.toSeconds();
                 awaitRun(run -> run.to() > recovered);
@@ -231,10 +207,10 @@ final class RunChaos implements AutoCloseable {
                 }
             }
             case PARTIAL_RECOVERY, PARTITION_AFTER_OUTAGE -> {
-                beginOutage(Proxies::postgres);
-                proxies.get(slot).redis().setBlackhole(fault == RunFault.PARTITION_AFTER_OUTAGE);
+                beginOutage(path -> path.postgres);
+                proxies.get(slot).redis.setBlackhole(fault == RunFault.PARTITION_AFTER_OUTAGE);
                 IntStream.range(0, INSTANCES)
-                        .forEach(other -> proxies.get(other).postgres().setBlackhole(other == slot));
+                        .forEach(other -> proxies.get(other).postgres.setBlackhole(other == slot));
                 awaitNextRun();
                 proxies.get(slot).setPartitioned(false);
             }
@@ -255,7 +231,7 @@ final class RunChaos implements AutoCloseable {
         instances.stream().filter(process -> !process.isAlive()).findAny().ifPresent(process -> {
             throw new AssertionError("An instance exited unexpectedly during " + fault + ":\n" + process.logTail(30));
         });
-        faultCounts.merge(fault, 1, Integer::sum);
+        return latestRun;
     }
 
     private static void runForInstanceAndSupervisor(InstanceProcess instance, String command)
@@ -314,7 +290,7 @@ final class RunChaos implements AutoCloseable {
     }
 
     /** Partitions all instances from a store, and returns when its record of the leader has expired. */
-    private void beginOutage(Function<Proxies, TcpProxy> store) throws InterruptedException {
+    private void beginOutage(Function<StoreProxies, TcpProxy> store) throws InterruptedException {
         // A leader cannot ride through before it has polled the other instances.
         awaitRun(run -> run.to() - run.from() > 1);
         proxies.stream().map(store).forEach(proxy -> proxy.setBlackhole(true));
@@ -356,21 +332,16 @@ final class RunChaos implements AutoCloseable {
         }
     }
 
-    /** Returns a description of each pair of runs that overlapped. */
-    List<String> overlappingRuns() {
-        var runs = runFiles().stream()
+    void assertNoOverlap() {
+        var spans = runFiles().stream()
                 .flatMap(file -> ProgramRun.of(file).stream())
-                .sorted(Comparator.comparingDouble(ProgramRun::from))
+                .map(ProgramRun::span)
+                .sorted(Comparator.comparingLong(WorkAudit.Span::from))
                 .toList();
-        var overlaps = new ArrayList<>(observedOverlaps);
-        for (int i = 1; i < runs.size(); i++) {
-            var previous = runs.get(i - 1);
-            var run = runs.get(i);
-            if (run.from() < previous.to() || run.term() < previous.term()) {
-                overlaps.add(previous + " " + run);
-            }
-        }
-        return overlaps;
+        assertThat(WorkAudit.violations(spans)).isEmpty();
+        assertThat(observedOverlaps)
+                .as("programs in the process list at the same time")
+                .isEmpty();
     }
 
     /** Returns the number of {@link RunFault#POSTGRES_OUTAGE} faults that did not end the program. */
@@ -379,16 +350,13 @@ final class RunChaos implements AutoCloseable {
     }
 
     String summary() {
-        return "runs=" + runFiles().size() + " survivedOutages=" + survivedOutages + " " + faultCounts;
+        return "runs=" + runFiles().size() + " survivedOutages=" + survivedOutages;
     }
 
     @Override
     public void close() throws IOException {
         watcher.interrupt();
         cluster.close();
-        for (var slotProxies : proxies) {
-            slotProxies.postgres().close();
-            slotProxies.redis().close();
-        }
+        proxies.forEach(StoreProxies::close);
     }
 }

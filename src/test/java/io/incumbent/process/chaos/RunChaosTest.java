@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
 import io.incumbent.Slice;
+import io.incumbent.process.Faults;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
@@ -42,13 +43,14 @@ class RunChaosTest {
         try (var postgres = PostgresServer.start();
                 var redis = RedisServer.start();
                 var chaos = new RunChaos(postgres, redis, records)) {
-            for (int round = 0; round < faults.size(); round++) {
-                chaos.inject(faults.get(round));
-                if (round % 50 == 49 || round == faults.size() - 1) {
-                    assertThat(chaos.overlappingRuns()).as("overlapping runs").isEmpty();
-                    System.out.println("chaos round=" + (round + 1) + " " + chaos.summary());
+            Faults.injectAll("round", faults, (round, fault) -> {
+                var run = chaos.inject(fault);
+                if (round % 50 == 0 || round == faults.size()) {
+                    chaos.assertNoOverlap();
                 }
-            }
+                return run;
+            });
+            System.out.println("chaos " + chaos.summary());
             // An outage soon after another fault may stop the program, because an instance cannot consent.
             assertThat(chaos.survivedOutages())
                     .as("PostgreSQL outages that the program survived")

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.process.Faults;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.process.OutageSettings;
@@ -20,11 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * Runs three replicas and injects faults into the active one. Each replica has an instance and a Java application that
@@ -73,7 +73,6 @@ final class SessionChaos implements AutoCloseable {
     private final PostgresServer postgres;
     private final RedisServer redis;
     private final SplittableRandom random;
-    private final String database;
     private final InstanceCluster cluster;
     private final ProcessGroup processes =
             ProcessGroup.named("incumbent-sessions").open();
@@ -82,13 +81,12 @@ final class SessionChaos implements AutoCloseable {
     private final Map<Path, InstanceProcess> instances = new HashMap<>();
     private final Map<Worker, ApplicationProcess> running = new HashMap<>();
     private final List<ApplicationProcess> applications = new ArrayList<>();
-    private final Iterator<Fault> firstRound = List.of(Fault.values()).iterator();
 
     SessionChaos(PostgresServer postgres, RedisServer redis, long seed) throws IOException {
         this.postgres = postgres;
         this.redis = redis;
         this.random = new SplittableRandom(seed);
-        this.database = InstanceCluster.migratedDatabase(postgres);
+        var database = InstanceCluster.migratedDatabase(postgres);
         this.cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                 OUTAGE.addTo(InstanceCluster.storeEnvironment(postgres, database, redis)),
                 Map.of(
@@ -110,26 +108,30 @@ final class SessionChaos implements AutoCloseable {
         }
     }
 
-    /** Replaces the processes that have exited, waits until work is in progress, and injects the next fault. */
-    Fault injectFault() throws IOException, InterruptedException {
+    /** Returns every kind of fault, followed by random ones. */
+    List<Fault> plan(int count) {
+        var all = Fault.values();
+        return IntStream.range(0, count)
+                .mapToObj(i -> all[i < all.length ? i : random.nextInt(all.length)])
+                .toList();
+    }
+
+    /** Replaces the processes that have exited, injects the fault into an active worker, and returns the worker. */
+    Worker inject(int round, Fault fault) throws IOException, InterruptedException {
         var worker = awaitWork();
         var application = requireNonNull(running.get(worker));
         var instance = requireNonNull(instances.get(worker.replica()));
-        // The first round has every kind of fault, and each one outlasts the lease.
+        // The first fault of each kind outlasts the lease.
         var duration = Duration.ofMillis(
-                firstRound.hasNext() ? TTL.toMillis() * 9 / 8 : random.nextLong(TTL.toMillis() * 7 / 4));
-        var fault = firstRound.hasNext() ? firstRound.next() : Fault.values()[random.nextInt(Fault.values().length)];
+                round <= Fault.values().length ? TTL.toMillis() * 9 / 8 : random.nextLong(TTL.toMillis() * 7 / 4));
         switch (fault) {
             case KILL_APPLICATION -> application.process().destroyForcibly().waitFor();
             case STOP_APPLICATION -> {
                 application.process().destroy();
                 assertThat(application.process().onExit()).succeedsWithin(InstanceCluster.START_TIMEOUT);
             }
-            case PAUSE_APPLICATION -> {
-                application.signal("STOP");
-                Thread.sleep(duration);
-                application.signal("CONT");
-            }
+            case PAUSE_APPLICATION ->
+                Faults.during(() -> application.signal("STOP"), duration, () -> application.signal("CONT"));
             case KILL_INSTANCE -> {
                 instance.kill();
                 instance.awaitExit();
@@ -138,11 +140,7 @@ final class SessionChaos implements AutoCloseable {
                 instance.stop();
                 instance.awaitExit();
             }
-            case PAUSE_INSTANCE -> {
-                instance.pause();
-                Thread.sleep(duration);
-                instance.resume();
-            }
+            case PAUSE_INSTANCE -> Faults.during(instance::pause, duration, instance::resume);
             case PAUSE_BOTH -> {
                 application.signal("STOP");
                 instance.pause();
@@ -152,11 +150,11 @@ final class SessionChaos implements AutoCloseable {
                 instance.resume();
             }
             case STEP_DOWN -> stepDown(instance);
-            case POSTGRES_CRASH -> outage(postgres::crash, duration, postgres::startAgain);
-            case POSTGRES_FREEZE -> outage(postgres::pause, duration, postgres::resume);
-            case REDIS_CRASH -> outage(redis::stop, duration, redis::startAgain);
+            case POSTGRES_CRASH -> Faults.during(postgres::crash, duration, postgres::startAgain);
+            case POSTGRES_FREEZE -> Faults.during(postgres::pause, duration, postgres::resume);
+            case REDIS_CRASH -> Faults.during(redis::stop, duration, redis::startAgain);
         }
-        return fault;
+        return worker;
     }
 
     /** The previous fault may have left no standby, or may end the term first, so the command is retried. */
@@ -177,15 +175,6 @@ final class SessionChaos implements AutoCloseable {
 
     long countStepDowns() {
         return count("SELECT count(*) FROM leadership_history WHERE lost_reason = 'stepped_down'");
-    }
-
-    private static void outage(Runnable begin, Duration duration, Runnable end) throws InterruptedException {
-        begin.run();
-        try {
-            Thread.sleep(duration);
-        } finally {
-            end.run();
-        }
     }
 
     /** Returns a worker that has made a step since this method was called. */
@@ -225,7 +214,7 @@ final class SessionChaos implements AutoCloseable {
                     "STOP_MILLIS",
                     Integer.toString(random.nextInt(random.nextInt(4) == 0 ? 3000 : 400)),
                     "DATABASE_URL",
-                    database + "?socketTimeout=10&user=" + postgres.user());
+                    cluster.setting("INCUMBENT_DATABASE_URL") + "?socketTimeout=10&user=" + postgres.user());
             applications.add(ApplicationProcess.start(processes, worker.language(), socket, settings));
             running.put(worker, applications.getLast());
         }
@@ -251,7 +240,7 @@ final class SessionChaos implements AutoCloseable {
     }
 
     long count(String query) {
-        return Long.parseLong(LeadershipStoreFixture.rows(database, query).getFirst());
+        return Long.parseLong(cluster.rows(query).getFirst());
     }
 
     @Override

@@ -3,11 +3,12 @@ package io.incumbent.process.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
+import io.incumbent.process.Faults;
 import io.incumbent.process.sessions.WorkAudit;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
-import java.util.EnumMap;
+import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,14 +32,14 @@ class SessionChaosTest {
         try (var postgres = PostgresServer.startDurable();
                 var redis = RedisServer.start();
                 var chaos = new SessionChaos(postgres, redis, seed)) {
-            var counts = new EnumMap<SessionChaos.Fault, Integer>(SessionChaos.Fault.class);
-            for (int fault = 1; fault <= faults; fault++) {
-                counts.merge(chaos.injectFault(), 1, Integer::sum);
-                if (fault % 25 == 0) {
-                    System.out.println("chaos faults=" + fault + " " + counts);
+            var plan = chaos.plan(faults);
+            Faults.injectAll("fault", plan, (round, fault) -> {
+                var worker = chaos.inject(round, fault);
+                if (round % 25 == 0) {
                     assertThat(WorkAudit.violations(chaos.spans())).isEmpty();
                 }
-            }
+                return worker.language();
+            });
             chaos.awaitWork();
             chaos.awaitCommits(SessionChaos.Fault.values().length);
 
@@ -56,7 +57,7 @@ class SessionChaosTest {
             assertThat(spans).hasSizeGreaterThan(faults / 3);
 
             assertThat(commits).isGreaterThan(faults);
-            assertThat(stepDowns).isGreaterThanOrEqualTo(counts.getOrDefault(SessionChaos.Fault.STEP_DOWN, 0));
+            assertThat(stepDowns).isGreaterThanOrEqualTo(Collections.frequency(plan, SessionChaos.Fault.STEP_DOWN));
         }
     }
 }

@@ -2,6 +2,8 @@ package io.incumbent.process.chaos;
 
 import static io.incumbent.api.http.Requests.at;
 import static io.restassured.RestAssured.given;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.auth.TokenLine;
@@ -9,15 +11,14 @@ import io.incumbent.process.DeliveryAudit;
 import io.incumbent.process.FaultInjector;
 import io.incumbent.process.FaultInjector.InstanceFault;
 import io.incumbent.process.InstanceCluster;
+import io.incumbent.process.LeaderAudit;
 import io.incumbent.process.PlannedSignal;
-import io.incumbent.process.RestartingCluster;
+import io.incumbent.process.ReadinessBalancer;
 import io.incumbent.process.SignalSenders;
 import io.incumbent.process.UnreliableTarget;
-import io.incumbent.stores.PostgresServer;
 import io.restassured.path.json.JsonPath;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ import org.awaitility.core.ConditionTimeoutException;
 final class SignalChaos implements AutoCloseable {
 
     private static final int INSTANCES = 3;
+    private static final int AUDITED_TERMS = 20;
     private static final Path OPERATORS_FILE =
             Path.of("src/test/resources/operators.txt").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -51,9 +53,10 @@ final class SignalChaos implements AutoCloseable {
     record Scenario(String policy, boolean ordered, int signals, Duration duration, List<InstanceFault> faults) {}
 
     private final Scenario scenario;
-    private final String database;
     private final UnreliableTarget target;
-    private final RestartingCluster cluster;
+    private final InstanceCluster cluster;
+    private final ReadinessBalancer balancer;
+    private final LeaderAudit leaders = new LeaderAudit();
     private final SignalSenders senders;
     private final FaultInjector faults;
     private final DeliveryAudit audit;
@@ -63,23 +66,21 @@ final class SignalChaos implements AutoCloseable {
 
     SignalChaos(Scenario scenario, Map<String, String> stores, String database) throws IOException {
         this.scenario = scenario;
-        this.database = database;
         this.target = new UnreliableTarget();
-        this.cluster = RestartingCluster.of(
-                INSTANCES,
-                InstanceCluster.withOverrides(
-                        InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, stores), settings()));
+        this.cluster = InstanceCluster.of(InstanceCluster.withOverrides(
+                InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, stores), settings(database)));
+        this.balancer = new ReadinessBalancer(cluster);
         this.senders = new SignalSenders(
-                cluster,
+                balancer,
                 PlannedSignal.plan(scenario.signals(), 17),
                 scenario.duration(),
                 scenario.policy().equals("store"),
                 scenario.ordered());
-        this.faults = new FaultInjector(cluster);
+        this.faults = new FaultInjector(cluster, leaders::watch);
         this.audit = new DeliveryAudit(senders.sendLogs(), target, faults.resumptions());
     }
 
-    private Map<String, String> settings() {
+    private Map<String, String> settings(String database) {
         var settings = new HashMap<>(Map.of(
                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                 "INCUMBENT_DISPATCH_AUTHENTICATION", "none",
@@ -105,6 +106,10 @@ final class SignalChaos implements AutoCloseable {
 
     /** Runs the chaos test and prints a one-line summary. Fails if any delivery or election guarantee was violated. */
     void run() throws IOException, InterruptedException {
+        for (int i = 0; i < INSTANCES; i++) {
+            leaders.watch(cluster.start());
+        }
+        cluster.awaitLeader();
         var senderThread = Thread.ofPlatform().name("senders").start(senders::send);
         int signalsPerFault = scenario.signals() / (scenario.faults().size() + 1);
         for (int i = 0; i < scenario.faults().size(); i++) {
@@ -126,7 +131,7 @@ final class SignalChaos implements AutoCloseable {
         senderThread.join();
         awaitDrained();
         audit.checkEffects(false);
-        cluster.awaitAllResponding(); // A restarted instance may still be starting up.
+        faults.awaitAllResponding(); // A restarted instance may still be starting up.
         listAndRetryDeadLetters();
         audit.checkEffects(true);
         audit.checkRequests();
@@ -134,7 +139,11 @@ final class SignalChaos implements AutoCloseable {
             audit.checkOrdering(deadSignalNumbers());
         }
         audit.addViolations(senders.errors());
-        var leaders = cluster.auditLeaders();
+        int port = cluster.instances().getFirst().httpPort();
+        leaders.checkHistory(Awaitility.await("the history")
+                .atMost(TIMEOUT)
+                .pollInSameThread()
+                .until(() -> cluster.client().history(port, AUDITED_TERMS), history -> !history.isEmpty()));
         assertThat(leaders.termCount())
                 .as("terms in which a leader was observed")
                 .isPositive();
@@ -163,7 +172,7 @@ final class SignalChaos implements AutoCloseable {
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(
-                        () -> given(at(cluster.randomInstance().orElseThrow().httpPort()))
+                        () -> given(at(balancer.randomInstance().orElseThrow().httpPort()))
                                 .auth()
                                 .oauth2(operatorToken)
                                 .contentType("application/json")
@@ -174,7 +183,7 @@ final class SignalChaos implements AutoCloseable {
     }
 
     private void awaitDrained() {
-        await("all signals are completed or dead-lettered", () -> pendingCount() == 0);
+        await("all signals are completed or dead-lettered", this::isDrained);
         assertThat(countsByStatus())
                 .as("only permanently rejected signals are dead-lettered")
                 .isEqualTo(expectedCountsByStatus());
@@ -183,7 +192,7 @@ final class SignalChaos implements AutoCloseable {
     /** Returns the expected count per status: DEAD if the target rejects a signal permanently, otherwise COMPLETED. */
     private Map<String, Long> expectedCountsByStatus() {
         var expected = new TreeMap<String, Long>();
-        query("SELECT key, 1 FROM signals").keySet().stream()
+        cluster.rows("SELECT DISTINCT key FROM signals").stream()
                 .map(key -> Integer.parseInt(key.substring(key.indexOf('-') + 1)))
                 .forEach(number -> expected.merge(
                         UnreliableTarget.isPermanentlyRejected(number) ? "DEAD" : "COMPLETED", 1L, Long::sum));
@@ -212,13 +221,13 @@ final class SignalChaos implements AutoCloseable {
         target.recover();
         assertThat(call("POST", "/signals/retry", "{\"status\": \"DEAD\"}").getLong("retried"))
                 .isEqualTo(dead);
-        await("the retried dead letters are completed", () -> pendingCount() == 0);
+        await("the retried dead letters are completed", this::isDrained);
         assertThat(countsByStatus()).containsOnlyKeys("COMPLETED");
     }
 
     /** Sends a request to a random running instance. Use this only for endpoints that standbys also serve. */
     private JsonPath call(String method, String path, String body) {
-        var port = cluster.randomInstance().orElseThrow().httpPort();
+        var port = balancer.randomInstance().orElseThrow().httpPort();
         return given(at(port))
                 .body(body)
                 .request(method, path)
@@ -228,29 +237,12 @@ final class SignalChaos implements AutoCloseable {
                 .jsonPath();
     }
 
-    private long pendingCount() {
-        return countsByStatus().entrySet().stream()
-                .filter(entry ->
-                        !entry.getKey().equals("COMPLETED") && !entry.getKey().equals("DEAD"))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
+    private boolean isDrained() {
+        return Set.of("COMPLETED", "DEAD").containsAll(countsByStatus().keySet());
     }
 
     private Map<String, Long> countsByStatus() {
-        return query("SELECT status, count(*) FROM deliveries GROUP BY 1");
-    }
-
-    private Map<String, Long> query(String sql) {
-        try (var connection = PostgresServer.connect(database);
-                var rows = connection.createStatement().executeQuery(sql)) {
-            var result = new TreeMap<String, Long>();
-            while (rows.next()) {
-                result.put(rows.getString(1), rows.getLong(2));
-            }
-            return result;
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
+        return cluster.rows("SELECT status FROM deliveries").stream().collect(groupingBy(status -> status, counting()));
     }
 
     private void await(String alias, Callable<Boolean> condition) {
@@ -268,7 +260,7 @@ final class SignalChaos implements AutoCloseable {
         var sendLogs = senders.sendLogs().values();
         int requestCount = target.requests().size();
         return ("chaos policy=%s%s sent=%d accepted=%d duplicates=%d rejected=%d unknown=%d delivered=%d redelivered=%d"
-                        + " kills=%d pauses=%d switches=%d replayed=%d late=%d lost=%d doubled=%d")
+                        + " faults=%s replayed=%d late=%d lost=%d doubled=%d")
                 .formatted(
                         scenario.policy(),
                         scenario.ordered() ? " ordered" : "",
@@ -279,9 +271,7 @@ final class SignalChaos implements AutoCloseable {
                         sendLogs.stream().mapToInt(log -> log.unknown.get()).sum(),
                         target.processed().size(),
                         requestCount - target.processed().size(),
-                        faults.kills(),
-                        faults.pauses(),
-                        faults.switches(),
+                        scenario.faults(),
                         replayed,
                         audit.toleratedStaleTermCount(),
                         audit.lostCount(),
@@ -290,6 +280,8 @@ final class SignalChaos implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        balancer.close();
+        leaders.close();
         cluster.close();
         target.close();
     }

@@ -13,10 +13,10 @@ import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.process.LeadershipClient;
 import io.incumbent.process.LeadershipView;
+import io.incumbent.process.StoreProxies;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
-import io.incumbent.stores.TcpProxy;
 import io.restassured.response.Response;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,8 +61,7 @@ class FailoverTest {
             "INCUMBENT_DISPATCH_AUTHENTICATION", "none");
 
     private static RedisServer redis;
-    private static TcpProxy postgresProxy;
-    private static TcpProxy redisProxy;
+    private static StoreProxies proxies;
     private static InstanceCluster cluster;
     private static InstanceProcess victim;
     private static InstanceProcess successor;
@@ -73,29 +72,21 @@ class FailoverTest {
         var database = postgres.newDatabase();
         var tokens = Files.writeString(directory.resolve("operators"), OPERATOR_TOKEN);
         redis = RedisServer.start("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru");
-        postgresProxy = new TcpProxy(postgres.port());
-        redisProxy = new TcpProxy(redis.port());
+        proxies = new StoreProxies(postgres, database, redis);
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                 InstanceCluster.withOverrides(
                         InstanceCluster.stableEnvironment(postgres, database, redis), SHARED_NAME_SETTINGS),
                 Map.of("INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString())));
         successor = cluster.scaleAndAwaitLeader(1);
-        victim = cluster.start(InstanceCluster.withOverrides(
-                InstanceCluster.FAST_TIMINGS,
-                Map.of(
-                        "INCUMBENT_FENCE_LIMIT",
-                        "2s",
-                        "INCUMBENT_DATABASE_URL",
-                        database.replace(":" + postgres.port() + "/", ":" + postgresProxy.port() + "/"),
-                        "INCUMBENT_REDIS_HOSTS",
-                        "redis://127.0.0.1:" + redisProxy.port())));
+        var timings =
+                InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, Map.of("INCUMBENT_FENCE_LIMIT", "2s"));
+        victim = cluster.start(InstanceCluster.withOverrides(timings, proxies.environment));
     }
 
     @AfterAll
     static void stop() throws IOException {
         cluster.close();
-        postgresProxy.close();
-        redisProxy.close();
+        proxies.close();
         redis.close();
     }
 
@@ -213,19 +204,16 @@ class FailoverTest {
         return CompletableFuture.supplyAsync(() -> cluster.client().status(port, path), Thread::startVirtualThread);
     }
 
-    /** The partition drops traffic silently instead of refusing connections. */
     @Test
     void partitionedLeaderStepsDownBeforeStandbyTakesOver() {
         makeVictimLeader();
-        postgresProxy.setBlackhole(true);
-        redisProxy.setBlackhole(true);
+        proxies.setPartitioned(true);
 
         cluster.awaitLeadership(successor);
         assertThat(cluster.isLeader(victim)).isFalse();
         long successorTerm = cluster.leaderTerm(successor);
 
-        postgresProxy.setBlackhole(false);
-        redisProxy.setBlackhole(false);
+        proxies.setPartitioned(false);
         awaitFormerLeaderDemotion();
         assertThat(cluster.leaderTerm(successor)).isEqualTo(successorTerm);
     }
@@ -234,12 +222,12 @@ class FailoverTest {
     @Extended
     void failsOverWhenLeaderHasSlowRedisConnection() {
         makeVictimLeader();
-        redisProxy.delayResponses(Duration.ofMillis(950));
+        proxies.redis.delayResponses(Duration.ofMillis(950));
 
         cluster.awaitLeadership(successor);
 
         assertThat(cluster.isLeader(victim)).isFalse();
-        redisProxy.delayResponses(Duration.ZERO);
+        proxies.redis.delayResponses(Duration.ZERO);
     }
 
     /** Transfers leadership to the victim. Its short timeouts can make an attempt fail, so the transfer is repeated. */

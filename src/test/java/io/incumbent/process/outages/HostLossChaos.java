@@ -1,7 +1,6 @@
 package io.incumbent.process.outages;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.outages.FailoverObserver.Leader;
@@ -130,9 +129,6 @@ record HostLossChaos(
     }
 
     private static ConditionFactory eventually(String condition) {
-        return await(condition)
-                .atMost(InstanceCluster.START_TIMEOUT)
-                .pollInterval(Duration.ofMillis(250))
-                .pollInSameThread();
+        return ZoneGroup.eventually(condition).pollInterval(Duration.ofMillis(250));
     }
 }

@@ -1,26 +1,24 @@
 package io.incumbent.process.outages;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
 import io.incumbent.NeedsRoot;
 import io.incumbent.Slice;
+import io.incumbent.process.Faults;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.OutageSettings;
 import io.incumbent.process.outages.HostLossChaos.Failover;
-import io.incumbent.process.outages.OutageGroup.Work;
+import io.incumbent.process.outages.WorkHost.Work;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.ZoneNetwork;
 import io.incumbent.stores.ZoneStores;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -45,11 +43,6 @@ class HostLossChaosTest {
 
     /** One renew interval, so that a cut can occur at any point between two renewals. */
     private static final int MAX_DELAY_MILLIS = 3_000;
-
-    @BeforeAll
-    static void requireNamespaces() throws Exception {
-        assumeTrue(ZoneNetwork.isPermitted(), "requires permission to create network namespaces");
-    }
 
     @Test
     void failsOverWithoutLosingWebhooks() throws Exception {
@@ -77,19 +70,13 @@ class HostLossChaosTest {
     }
 
     private static void run(HostLossChaos chaos) throws Exception {
-        var prefix = "chaos postgresql=" + chaos.observer().serverVersion() + (POOLED ? "+pgbouncer" : "");
+        var prefix = "postgresql=" + chaos.observer().serverVersion() + (POOLED ? "+pgbouncer" : "");
         var random = new SplittableRandom(SEED);
-        var failovers = new ArrayList<Failover>();
         chaos.start(random);
-        for (int cut = 1; cut <= CUTS; cut++) {
-            var outcome = "FAILED";
-            try {
-                failovers.add(chaos.cutAfter(Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS))));
-                outcome = failovers.getLast().toString();
-            } finally {
-                System.out.println(prefix + " cut=" + cut + " " + outcome);
-            }
-        }
+        var delays = random.ints(CUTS, 0, MAX_DELAY_MILLIS)
+                .mapToObj(Duration::ofMillis)
+                .toList();
+        var failovers = Faults.injectAll(prefix + " cut", delays, (_, delay) -> chaos.cutAfter(delay));
         chaos.stopAndAudit();
 
         var late = failovers.stream().filter(Failover::isLate).toList();
@@ -97,10 +84,11 @@ class HostLossChaosTest {
                 .filter(failover -> !failover.stuck().isEmpty())
                 .count();
         long maxMillis = failovers.stream().mapToLong(Failover::millis).max().orElseThrow();
-        System.out.println(prefix + " seed=" + SEED + " cuts=" + CUTS + " withStuckBackend=" + stuck + " late="
-                + late.size() + " maxFailoverMs=" + maxMillis + " webhooks="
-                + chaos.webhooks().acceptedCount() + " lost=0 "
-                + chaos.writers().summary() + " violations=0");
+        System.out.println(
+                "chaos " + prefix + " seed=" + SEED + " cuts=" + CUTS + " withStuckBackend=" + stuck + " late="
+                        + late.size() + " maxFailoverMs=" + maxMillis + " webhooks="
+                        + chaos.webhooks().acceptedCount() + " lost=0 "
+                        + chaos.writers().summary() + " violations=0");
         if (TIMED) {
             assertThat(late).as("failovers that exceeded the documented time").isEmpty();
         }

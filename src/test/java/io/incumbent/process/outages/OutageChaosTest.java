@@ -8,9 +8,10 @@ import io.incumbent.Extended;
 import io.incumbent.Slice;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.process.Faults;
 import io.incumbent.process.OutageSettings;
 import io.incumbent.process.outages.OutageDatabase.Outage;
-import io.incumbent.process.outages.OutageGroup.Work;
+import io.incumbent.process.outages.WorkHost.Work;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.RedisServer;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -49,7 +49,7 @@ class OutageChaosTest {
             OutageSettings.selectedOr(RECOMMENDED) == RIDE_THROUGH ? RIDE_THROUGH : RECOMMENDED;
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("incumbent.chaos.seed", 1));
-    private final List<OutageAudit> audits = new ArrayList<>();
+    private final List<OutageGroup> groups = new ArrayList<>();
 
     @Test
     void workOutlivesPostgresOutages() throws Exception {
@@ -62,21 +62,15 @@ class OutageChaosTest {
             program.start(2);
             session.start(1);
             job.start(0);
-            Stream.of(program, session, job).map(OutageAudit::of).forEach(audits::add);
+            groups.addAll(List.of(program, session, job));
+            groups.forEach(OutageGroup::awaitBaseline);
 
-            int round = 0;
-            for (var outage : outages()) {
-                if (!SHORT_RUN) {
-                    assertLeadingFor(Duration.ofMillis(random.nextLong(TTL.toMillis())));
-                }
-                System.out.println(
-                        "chaos outage=" + ++round + " kind=" + outage + " " + rideThrough(database, outage, job));
-            }
+            Faults.injectAll("outage", outages(), (_, outage) -> rideThrough(database, outage, job));
 
             assertThat(job.finishJob()).as(job::describe).isZero();
             assertThat(job.select("run_outcome", "leadership_history")).containsExactly("exited");
             if (!SHORT_RUN) {
-                audits.removeIf(audit -> audit.group().equals(job));
+                groups.remove(job);
                 partitionLeaders(database);
             }
         }
@@ -95,52 +89,56 @@ class OutageChaosTest {
 
     /** Injects one outage, and returns its measurements. */
     private String rideThrough(OutageDatabase database, Outage outage, OutageGroup job) throws Exception {
+        if (!SHORT_RUN) {
+            assertLeadingFor(Duration.ofMillis(random.nextLong(TTL.toMillis())));
+        }
         var duration = Duration.ofMillis(SHORT_RUN ? 10_000 : random.nextLong(10_000, 60_000));
         var endOutage = database.begin(outage);
         var began = Instant.now();
         assertLeadingFor(duration.minusSeconds(1));
         // The next invocation is waiting when PostgreSQL returns, and may find the running job's term expired.
-        var nextInvocation = job.launch(job.leader().endpoint());
-        assertLeadingFor(Duration.ofSeconds(1));
-        assertAllReportRidingThrough();
-        endOutage.run();
-        var ended = Instant.now();
+        try (var nextInvocation = job.launch(job.leaderEndpoint())) {
+            assertLeadingFor(Duration.ofSeconds(1));
+            assertAllReportRidingThrough();
+            endOutage.run();
+            var ended = Instant.now();
 
-        audits.forEach(OutageAudit::awaitHealthy);
-        var recovery = Duration.between(ended, Instant.now());
-        assertThat(nextInvocation.instance().awaitExit())
-                .as(job.cluster()::logs)
-                .isEqualTo(EXIT_SKIPPED);
-        assertThat(nextInvocation.events()).as("events of a second job").isEmpty();
-        audits.forEach(OutageAudit::assertUninterrupted);
-        return "lastedMs=" + Duration.between(began, ended).toMillis() + " healthyAfterMs=" + recovery.toMillis();
+            groups.forEach(OutageGroup::awaitHealthy);
+            var recovery = Duration.between(ended, Instant.now());
+            assertThat(nextInvocation.instance().awaitExit())
+                    .as(() -> nextInvocation.describe() + "\n" + job.describe())
+                    .isEqualTo(EXIT_SKIPPED);
+            assertThat(nextInvocation.events()).as("events of a second job").isEmpty();
+            groups.forEach(OutageGroup::assertUninterrupted);
+            return "lastedMs=" + Duration.between(began, ended).toMillis() + " healthyAfterMs=" + recovery.toMillis();
+        }
     }
 
     private void assertLeadingFor(Duration duration) throws InterruptedException {
         var end = Deadline.after(duration, System.nanoTime());
         while (!end.hasPassed(System.nanoTime())) {
-            audits.forEach(OutageAudit::assertLeading);
+            groups.forEach(OutageGroup::assertLeading);
             Thread.sleep(200);
         }
     }
 
     /** The requests are concurrent, because each one may wait for a query to time out, which prolongs the outage. */
     private void assertAllReportRidingThrough() {
-        CompletableFuture.allOf(audits.stream()
-                        .flatMap(audit -> audit.group().members().stream()
+        CompletableFuture.allOf(groups.stream()
+                        .flatMap(group -> group.members().stream()
                                 .map(member -> CompletableFuture.runAsync(
-                                        () -> audit.assertRidingThrough(member), Thread::startVirtualThread)))
+                                        () -> group.assertRidingThrough(member), Thread::startVirtualThread)))
                         .toArray(CompletableFuture[]::new))
                 .join();
     }
 
     private void partitionLeaders(OutageDatabase database) {
         var began = Instant.now();
-        audits.forEach(audit -> database.partition(audit.group().leader().endpoint()));
-        for (var audit : audits) {
-            var takeover = Duration.between(began, audit.awaitTakeover());
-            System.out.println("chaos partition=leader work=" + audit.group() + " takeoverMs=" + takeover.toMillis());
-            assertThat(takeover).as(audit.group()::describe).isLessThan(TTL.multipliedBy(3));
+        groups.forEach(group -> database.partition(group.leaderEndpoint()));
+        for (var group : groups) {
+            var takeover = Duration.between(began, group.awaitTakeover());
+            System.out.println("chaos partition=leader work=" + group + " takeoverMs=" + takeover.toMillis());
+            assertThat(takeover).as(group::describe).isLessThan(TTL.multipliedBy(3));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.incumbent.process.outages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.process.OutageSettings;
-import io.incumbent.process.outages.OutageGroup.Work;
+import io.incumbent.process.outages.WorkHost.Work;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.Zone;
@@ -58,16 +58,16 @@ final class PatroniPartition implements AutoCloseable {
         settings.put("INCUMBENT_DATABASE_URL", patroni.url());
         settings.put("INCUMBENT_DATABASE_USERNAME", PostgresServer.USER);
         settings.put("INCUMBENT_ELECTION_TTL", ttl.toString());
-        var group = new ZoneGroup(name, processes, zones, Work.PROGRAM, outage.addTo(settings));
+        // With this stop timeout, a program works until its leadership expires, which is the worst case.
+        var group = new ZoneGroup(name, processes, zones, Work.PROGRAM, outage.addTo(settings), ttl);
         var leader = leaderInside ? isolated : outside.getFirst();
         placements.add(new Placement(group, leader));
 
-        // With this stop timeout, a program works until its leadership expires, which is the worst case.
-        group.member(leader).start(ttl);
+        group.member(leader).start();
         group.awaitStep(List.of(leader), Instant.EPOCH);
         for (var member : group.members()) {
             if (!member.zone().equals(leader)) {
-                member.start(ttl);
+                member.start();
             }
         }
         group.awaitComplete();
@@ -136,7 +136,7 @@ final class PatroniPartition implements AutoCloseable {
 
     private void awaitWorkInHealthyZone(ZoneGroup group, Instant after) {
         var healthy = group.members().stream()
-                .map(ZoneMember::zone)
+                .map(WorkHost::zone)
                 .filter(zone -> !zone.equals(isolated))
                 .toList();
         group.awaitStep(healthy, after);
@@ -151,7 +151,7 @@ final class PatroniPartition implements AutoCloseable {
     /** Returns the runs of a group's program so far, with times relative to the beginning of the partition. */
     ProgramTimeline timeline(ZoneGroup group) {
         return ProgramTimeline.of(
-                group.members().stream().map(ZoneMember::workLog).toList(), began);
+                group.members().stream().map(WorkHost::workLog).toList(), began);
     }
 
     private long millisUntil(Instant time) {

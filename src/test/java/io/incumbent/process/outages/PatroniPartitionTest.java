@@ -1,17 +1,14 @@
 package io.incumbent.process.outages;
 
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.process.OutageSettings;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.ProcessGroup;
-import io.incumbent.stores.ZoneNetwork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,11 +25,6 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class PatroniPartitionTest {
-
-    @BeforeAll
-    static void requireNamespaces() throws Exception {
-        assumeTrue(ZoneNetwork.isPermitted(), "requires permission to create network namespaces");
-    }
 
     @Test
     void programsNeverOverlapAndTermsOnlyIncrease() throws Exception {

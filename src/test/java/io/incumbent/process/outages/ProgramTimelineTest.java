@@ -24,8 +24,8 @@ class ProgramTimelineTest {
     @Test
     void reportsOverlap() throws IOException {
         assertThat(violations(run(1, 0, 10), run(2, 7, 20)))
-                .containsExactly(
-                        "overlap of 3.0 s: a in term 1 from 0.0 to 10.0 s, then b in term 2 from 7.0 to 20.0 s");
+                .containsExactly("overlap of 3.000 s: a in term 1 from 0.000 to 10.000 s,"
+                        + " then b in term 2 from 7.000 to 20.000 s");
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.incumbent.process.outages;
 
 import io.incumbent.Extended;
 import io.incumbent.process.OutageSettings;
-import io.incumbent.process.outages.OutageGroup.Work;
+import io.incumbent.process.outages.WorkHost.Work;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.RedisServer;
 import org.junit.jupiter.api.Test;
@@ -24,12 +24,12 @@ class RedisRideThroughTest {
                 var redis = RedisServer.start();
                 var group = new OutageGroup(Work.PROGRAM, OutageSettings.RIDE_THROUGH, database, redis)) {
             group.start(1);
-            var audit = OutageAudit.of(group);
+            group.awaitBaseline();
 
             redis.stop();
-            group.cluster().awaitRenewals(group.leader().instance(), RENEWALS_BEYOND_TTL);
+            group.leader().cluster.awaitRenewals(group.leader().instance(), RENEWALS_BEYOND_TTL);
 
-            audit.assertUninterrupted();
+            group.assertUninterrupted();
         }
     }
 }

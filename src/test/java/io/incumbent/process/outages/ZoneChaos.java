@@ -53,7 +53,7 @@ record ZoneChaos(ZoneNetwork network, ZonePostgres postgres, ZoneRedis redis, Li
         var redisWritable = CompletableFuture.runAsync(() -> redis.awaitWritable(survivors), Thread::startVirtualThread)
                 .thenApply(_ -> Instant.now());
         if (fault.kind() == Kind.LOSS) {
-            members(zone).forEach(ZoneMember::powerOff);
+            members(zone).forEach(WorkHost::powerOff);
             redis.kill(zone);
             postgres.crash(zone);
         }
@@ -120,13 +120,13 @@ record ZoneChaos(ZoneNetwork network, ZonePostgres postgres, ZoneRedis redis, Li
         for (var restart : fault.restartsIn(phase)) {
             var members = members(network.after(failedZone, restart.position()));
             members.stream()
-                    .map(ZoneMember::instance)
+                    .map(WorkHost::instance)
                     .forEach(restart.graceful() ? InstanceProcess::stop : InstanceProcess::kill);
             for (var member : members) {
                 member.instance().awaitExit();
                 member.start();
             }
-            members.forEach(ZoneMember::awaitStarted);
+            members.forEach(WorkHost::awaitStarted);
         }
     }
 
@@ -173,7 +173,7 @@ record ZoneChaos(ZoneNetwork network, ZonePostgres postgres, ZoneRedis redis, Li
         }
     }
 
-    private List<ZoneMember> members(Zone zone) {
+    private List<WorkHost> members(Zone zone) {
         return groups.stream().map(group -> group.member(zone)).toList();
     }
 }

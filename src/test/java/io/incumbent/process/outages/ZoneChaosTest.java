@@ -1,12 +1,11 @@
 package io.incumbent.process.outages;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.incumbent.Extended;
 import io.incumbent.NeedsRoot;
 import io.incumbent.Slice;
+import io.incumbent.process.Faults;
 import io.incumbent.process.OutageSettings;
-import io.incumbent.process.outages.OutageGroup.Work;
+import io.incumbent.process.outages.WorkHost.Work;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -42,11 +40,6 @@ class ZoneChaosTest {
 
     /** The group whose Redis user may not use WAIT. */
     private static final Work RESTRICTED = SEED % 2 == 0 ? Work.PROGRAM : Work.SESSION;
-
-    @BeforeAll
-    static void requireNamespaces() throws Exception {
-        assumeTrue(ZoneNetwork.isPermitted(), "requires permission to create network namespaces");
-    }
 
     @Test
     void workFailsOverWithoutOverlap() throws Exception {
@@ -73,25 +66,16 @@ class ZoneChaosTest {
 
     private static void run(ZoneChaos chaos) throws Exception {
         var faults = ZoneFault.plan(ROUNDS, new SplittableRandom(SEED));
-        int restarts = 0;
-        long isolatedLeaders = 0;
-        long maxResumedMillis = 0;
         chaos.start();
-        for (int round = 1; round <= ROUNDS; round++) {
-            var fault = faults.get(round - 1);
-            var outcome = "FAILED";
-            try {
-                var result = chaos.inject(fault);
-                outcome = "zone=%s isolatedLeaders=%s resumedMs=%s"
-                        .formatted(result.zone(), result.isolatedLeaders(), result.resumedMillis());
-                restarts += fault.restarts().size();
-                isolatedLeaders += result.isolatedLeaders();
-                maxResumedMillis = Math.max(
-                        maxResumedMillis, Collections.max(result.resumedMillis().values()));
-            } finally {
-                System.out.println("chaos fault=" + round + " " + fault + " " + outcome);
-            }
-        }
+        var results = Faults.injectAll("fault", faults, (_, fault) -> chaos.inject(fault));
+
+        int restarts =
+                faults.stream().mapToInt(fault -> fault.restarts().size()).sum();
+        long isolatedLeaders =
+                results.stream().mapToLong(ZoneChaos.Result::isolatedLeaders).sum();
+        long maxResumedMillis = Collections.max(results.stream()
+                .flatMap(result -> result.resumedMillis().values().stream())
+                .toList());
         System.out.println(
                 "chaos seed=" + SEED + " faults=" + ROUNDS + " restarts=" + restarts + " withoutWait=" + RESTRICTED
                         + " isolatedLeaders=" + isolatedLeaders + " violations=0 maxResumedMs=" + maxResumedMillis);

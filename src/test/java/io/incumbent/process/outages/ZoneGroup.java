@@ -7,8 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.process.InstanceCluster;
-import io.incumbent.process.outages.OutageGroup.Work;
-import io.incumbent.process.sessions.ApplicationProcess;
+import io.incumbent.process.outages.WorkHost.Work;
 import io.incumbent.process.sessions.WorkAudit;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.Zone;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.awaitility.core.ConditionFactory;
@@ -33,26 +33,34 @@ final class ZoneGroup implements AutoCloseable {
     private static final Duration INTERRUPTION = Duration.ofSeconds(1);
 
     private final String name;
-    private final List<ZoneMember> members = new ArrayList<>();
+    private final List<WorkHost> members = new ArrayList<>();
 
     ZoneGroup(ProcessGroup processes, List<Zone> zones, Work work, Map<String, String> settings) throws IOException {
-        this(work.name().toLowerCase(Locale.ROOT), processes, zones, work, settings);
+        this(work.name().toLowerCase(Locale.ROOT), processes, zones, work, settings, Duration.ofSeconds(1));
     }
 
-    ZoneGroup(String name, ProcessGroup processes, List<Zone> zones, Work work, Map<String, String> settings)
+    /** Creates a group whose program may keep working for the given time after SIGTERM. */
+    ZoneGroup(
+            String name,
+            ProcessGroup processes,
+            List<Zone> zones,
+            Work work,
+            Map<String, String> settings,
+            Duration stopTimeout)
             throws IOException {
         this.name = name;
         var groupSettings = InstanceCluster.withOverrides(settings, Map.of("INCUMBENT_ELECTION_GROUP", name));
+        var runOption = "--stop-timeout=" + stopTimeout.toSeconds() + "s";
         for (var zone : zones) {
-            members.add(new ZoneMember(processes, zone, work, groupSettings));
+            members.add(new WorkHost(processes, work, groupSettings, Optional.of(zone), runOption));
         }
     }
 
-    List<ZoneMember> members() {
+    List<WorkHost> members() {
         return List.copyOf(members);
     }
 
-    ZoneMember member(Zone zone) {
+    WorkHost member(Zone zone) {
         return members.stream()
                 .filter(member -> member.zone().equals(zone))
                 .findFirst()
@@ -138,7 +146,7 @@ final class ZoneGroup implements AutoCloseable {
     private NavigableSet<Instant> steps(List<Zone> zones) {
         var steps = new TreeSet<Instant>();
         zones.stream()
-                .flatMap(zone -> ApplicationProcess.eventsIn(member(zone).workLog()).stream())
+                .flatMap(zone -> member(zone).events().stream())
                 .filter(event -> event.name().equals("step"))
                 .forEach(event -> steps.add(Instant.EPOCH.plus(event.micros(), ChronoUnit.MICROS)));
         return steps;
@@ -147,7 +155,7 @@ final class ZoneGroup implements AutoCloseable {
     /** Returns the overlaps and the terms that did not increase, since the work logs were last cleared. */
     List<String> violations() {
         return WorkAudit.violations(
-                WorkAudit.spansIn(members.stream().map(ZoneMember::workLog).toList()));
+                WorkAudit.spansIn(members.stream().map(WorkHost::workLog).toList()));
     }
 
     void clearWorkLogs() throws IOException {
@@ -157,10 +165,10 @@ final class ZoneGroup implements AutoCloseable {
     }
 
     String describe() {
-        return members.stream().map(ZoneMember::describe).collect(joining("\n", "the " + name + " group:\n", "\n"));
+        return members.stream().map(WorkHost::describe).collect(joining("\n", "the " + name + " group:\n", "\n"));
     }
 
-    private static ConditionFactory eventually(String condition) {
+    static ConditionFactory eventually(String condition) {
         return await(condition)
                 .atMost(InstanceCluster.START_TIMEOUT)
                 .pollDelay(Duration.ZERO)

@@ -93,7 +93,7 @@ final class ZoneWebhooks implements AutoCloseable {
         });
     }
 
-    private void sendUntilStopped(List<ZoneMember> members, RandomGenerator random) throws InterruptedException {
+    private void sendUntilStopped(List<WorkHost> members, RandomGenerator random) throws InterruptedException {
         int current = 0;
         while (!threads.isShutdown()) {
             var webhook = new Webhook(accepted.size(), random.nextInt(1_000, 200_001));
@@ -108,7 +108,7 @@ final class ZoneWebhooks implements AutoCloseable {
         }
     }
 
-    private boolean trySend(ZoneMember member, Webhook webhook) throws InterruptedException {
+    private boolean trySend(WorkHost member, Webhook webhook) throws InterruptedException {
         var request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + member.instance().httpPort() + "/signals"))
                 .timeout(REQUEST_TIMEOUT)

@@ -3,6 +3,7 @@ package io.incumbent.process.sessions;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.process.InstanceCluster;
+import io.incumbent.process.InstanceProcess;
 import io.incumbent.stores.LogTail;
 import io.incumbent.stores.ProcessGroup;
 import java.io.IOException;
@@ -69,9 +70,7 @@ public record ApplicationProcess(Process process, Path log) {
     }
 
     /** Sends an OS signal, such as {@code STOP}. */
-    public void signal(String name) throws IOException, InterruptedException {
-        new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process.pid())
-                .start()
-                .waitFor();
+    public void signal(String name) throws IOException {
+        InstanceProcess.signal(process, name);
     }
 }

@@ -9,12 +9,19 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
-/** Checks that applications worked one after the other, each under a higher term than the one before. */
+/** Checks that applications worked one after the other, that terms never decreased, and that none was shared. */
 public final class WorkAudit {
 
     /** The time between the first and the last moment at which an application was within its deadline for a term. */
-    public record Span(String application, long term, long from, long to) {}
+    public record Span(String application, long term, long from, long to) {
+
+        @Override
+        public String toString() {
+            return application + " in term " + term + " from " + seconds(from) + " to " + seconds(to) + " s";
+        }
+    }
 
     private WorkAudit() {}
 
@@ -36,18 +43,28 @@ public final class WorkAudit {
         return spans;
     }
 
+    /** Compares all pairs of spans, which must be ordered by their start. */
     public static List<String> violations(List<Span> spans) {
         var violations = new ArrayList<String>();
-        for (int i = 1; i < spans.size(); i++) {
-            var earlier = spans.get(i - 1);
+        for (int i = 0; i < spans.size(); i++) {
             var later = spans.get(i);
-            if (later.from() <= earlier.to()) {
-                violations.add(later + " overlaps " + earlier);
-            }
-            if (later.term() <= earlier.term()) {
-                violations.add(later + " does not have a higher term than " + earlier);
+            for (var earlier : spans.subList(0, i)) {
+                if (later.from() <= earlier.to()) {
+                    long overlap = Math.min(earlier.to(), later.to()) - later.from();
+                    violations.add("overlap of " + seconds(overlap) + " s: " + earlier + ", then " + later);
+                }
+                if (later.term() < earlier.term()) {
+                    violations.add("decreasing term: " + earlier + ", then " + later);
+                } else if (later.term() == earlier.term()
+                        && !later.application().equals(earlier.application())) {
+                    violations.add("repeated term: " + earlier + ", then " + later);
+                }
             }
         }
         return violations;
+    }
+
+    private static String seconds(long micros) {
+        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
     }
 }

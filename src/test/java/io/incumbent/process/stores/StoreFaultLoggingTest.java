@@ -1,20 +1,26 @@
 package io.incumbent.process.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.incumbent.Extended;
 import io.incumbent.process.InstanceCluster;
-import io.incumbent.process.stores.InjectedStoreFault.Fixture;
+import io.incumbent.process.InstanceProcess;
+import io.incumbent.process.OperatedGroup;
 import io.incumbent.stores.NeedsProcesses;
-import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,45 +42,53 @@ class StoreFaultLoggingTest {
      */
     private static final int MAX_LINES = 14;
 
-    private static final Map<InjectedStoreFault, Fixture> FIXTURES = new EnumMap<>(InjectedStoreFault.class);
+    private static final Map<InjectedStoreFault, List<String>> LINES_SINCE_FAULT =
+            new EnumMap<>(InjectedStoreFault.class);
+    private static final List<AutoCloseable> RESOURCES = new ArrayList<>();
+
+    private record Victim(InjectedStoreFault fault, OperatedGroup group, InstanceProcess instance) {
+
+        List<String> lines() {
+            return group.cluster.log(instance).lines().toList();
+        }
+    }
 
     @BeforeAll
-    static void injectFaults() throws Exception {
+    static void injectFaults(@TempDir Path directory) throws Exception {
+        var victims = new ArrayList<Victim>();
         for (var fault : InjectedStoreFault.values()) {
-            FIXTURES.put(fault, Fixture.open(fault));
+            var own = Files.createDirectory(directory.resolve(fault.name()));
+            var group = new OperatedGroup(own, "redis", InstanceCluster.STALL_TOLERANT_TIMINGS);
+            RESOURCES.add(group);
+            victims.add(new Victim(fault, group, group.cluster.start()));
         }
-        for (var fixture : FIXTURES.values()) {
-            fixture.awaitLeader();
-        }
-        for (var fixture : FIXTURES.values()) {
-            fixture.injectFault();
+        victims.forEach(victim -> victim.group().cluster.awaitLeader());
+        var linesBefore = new HashMap<Victim, Integer>();
+        for (var victim : victims) {
+            linesBefore.put(victim, victim.lines().size());
+            victim.fault().inject(victim.group(), RESOURCES);
         }
         Awaitility.await("every cause is logged")
                 .atMost(InstanceCluster.START_TIMEOUT)
                 .pollDelay(OBSERVATION_PERIOD)
-                .untilAsserted(() -> FIXTURES.forEach((fault, fixture) -> assertThat(warnings(fixture.lines()))
-                        .as(fault.name())
-                        .anyMatch(line -> line.contains(fault.cause()))));
-        for (var fixture : FIXTURES.values()) {
-            fixture.instance().stop();
-        }
-        for (var fixture : FIXTURES.values()) {
-            fixture.instance().awaitExit();
-        }
+                .untilAsserted(() -> victims.forEach(victim -> assertThat(warnings(victim.lines()))
+                        .as(victim.fault().name())
+                        .anyMatch(line -> line.contains(victim.fault().cause()))));
+        victims.forEach(victim -> victim.instance().stop());
+        victims.forEach(victim -> victim.instance().awaitExit());
+        linesBefore.forEach((victim, count) -> LINES_SINCE_FAULT.put(
+                victim.fault(), victim.lines().stream().skip(count).toList()));
     }
 
     @AfterAll
-    static void close() throws IOException {
-        for (var fixture : FIXTURES.values()) {
-            fixture.close();
-        }
+    static void close() {
+        assertAll(RESOURCES.reversed().stream().map(resource -> resource::close));
     }
 
     @ParameterizedTest
     @EnumSource
     void logsCauseConcisely(InjectedStoreFault fault) {
-        var fixture = Objects.requireNonNull(FIXTURES.get(fault));
-        var lines = fixture.linesSinceFault();
+        var lines = Objects.requireNonNull(LINES_SINCE_FAULT.get(fault));
 
         assertThat(lines)
                 .as("only log lines, no stack traces")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.Extended;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.PlannedSignal;
-import io.incumbent.process.RestartingCluster;
+import io.incumbent.process.ReadinessBalancer;
 import io.incumbent.process.SignalSenders;
 import io.incumbent.process.UnreliableTarget;
 import io.incumbent.stores.NeedsProcesses;
@@ -44,7 +44,9 @@ class AcceptedSignalsSurviveTest {
                 var redis = RedisServer.start();
                 var target = new UnreliableTarget()) {
             target.setDown(true);
-            var stores = InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis);
+            var stores = InstanceCluster.withOverrides(
+                    InstanceCluster.FAST_TIMINGS,
+                    InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis));
             var settings = Map.of(
                     "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                     "INCUMBENT_DISPATCH_AUTHENTICATION", "none",
@@ -53,18 +55,17 @@ class AcceptedSignalsSurviveTest {
                     "INCUMBENT_DISPATCH_CLAIM_LEASE", "4s",
                     "INCUMBENT_DELIVERY_INITIAL_BACKOFF", "200ms",
                     "INCUMBENT_DELIVERY_MAX_BACKOFF", "1s");
-            try (var cluster = RestartingCluster.of(
-                    1,
-                    InstanceCluster.withOverrides(
-                            InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, stores), settings))) {
-                var accepted = sendThenKillAllProcesses(cluster, postgres, redis);
+            try (var cluster = InstanceCluster.of(InstanceCluster.withOverrides(stores, settings));
+                    var balancer = new ReadinessBalancer(cluster)) {
+                cluster.scaleAndAwaitLeader(1);
+                var accepted = sendThenKillAllProcesses(cluster, balancer, postgres, redis);
                 assertThat(accepted).hasSizeGreaterThanOrEqualTo(ACCEPTED_BEFORE_KILL);
 
                 target.setDown(false);
                 target.recover();
                 postgres.startAgain();
                 redis.startAgain();
-                cluster.addInstance();
+                cluster.start();
 
                 Awaitility.await("all accepted signals are delivered")
                         .atMost(TIMEOUT)
@@ -81,10 +82,12 @@ class AcceptedSignalsSurviveTest {
      * Sends signals, kills all processes once enough have been accepted, and returns the IDs of the accepted signals.
      */
     private static List<String> sendThenKillAllProcesses(
-            RestartingCluster cluster, PostgresServer postgres, RedisServer redis) throws InterruptedException {
+            InstanceCluster cluster, ReadinessBalancer balancer, PostgresServer postgres, RedisServer redis)
+            throws InterruptedException {
         var acceptedCount = new AtomicInteger();
         var thresholdReached = new CountDownLatch(1);
-        var senders = new SignalSenders(cluster, PlannedSignal.plan(1_000_000, 5), Duration.ofSeconds(1), false, false);
+        var senders =
+                new SignalSenders(balancer, PlannedSignal.plan(1_000_000, 5), Duration.ofSeconds(1), false, false);
         senders.onAccepted(() -> {
             if (acceptedCount.incrementAndGet() == ACCEPTED_BEFORE_KILL) {
                 thresholdReached.countDown();
@@ -92,7 +95,7 @@ class AcceptedSignalsSurviveTest {
         });
         var senderThread = Thread.ofPlatform().start(senders::send);
         thresholdReached.await();
-        cluster.killAll();
+        cluster.instances().forEach(cluster::kill);
         postgres.crash();
         redis.stop();
         senders.stop();

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
-import io.incumbent.process.LeadershipView;
 import io.incumbent.process.OperatorCli;
-import io.incumbent.process.outages.OutageGroup.Work;
+import io.incumbent.process.outages.WorkHost.Work;
+import io.incumbent.process.sessions.ApplicationProcess;
 import io.incumbent.process.sessions.ClientLanguage;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.TcpProxy;
@@ -14,64 +14,83 @@ import io.incumbent.stores.Zone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A group's instance in one zone, and its work. The name, the runtime directory and the work log survive restarts. */
-final class ZoneMember implements AutoCloseable {
+/** An instance and its work. The runtime directory and the work log survive restarts. */
+final class WorkHost implements AutoCloseable {
+
+    enum Work {
+        PROGRAM,
+        SESSION,
+        JOB
+    }
+
+    /** Reports SIGTERM but keeps working until SIGKILL, which is the worst case for an overlap. */
+    static final String SCRIPT = """
+            report() { echo "$1 $INCUMBENT_TERM $(date +%s%6N)" >>"$WORK_LOG"; }
+            trap 'report stopping' TERM
+            report started
+            until [ -e "$WORK_LOG.done" ]; do report step; sleep 0.1; done
+            """;
+
+    final InstanceCluster cluster;
 
     private final ProcessGroup processes;
-    private final Zone zone;
+    private final Optional<Zone> zone;
+    private final List<String> runOptions;
     private final Work work;
     private final Path workLog;
     private final Path socket;
     private final Path tokens;
-    private final InstanceCluster cluster;
     private final List<InstanceProcess> instances = new ArrayList<>();
     private final List<TcpProxy> forwards = new ArrayList<>();
     private Optional<Process> application = Optional.empty();
 
-    ZoneMember(ProcessGroup processes, Zone zone, Work work, Map<String, String> groupSettings) throws IOException {
+    /** Creates a host on this machine's network, or in a zone, which also gives the instance its name. */
+    WorkHost(
+            ProcessGroup processes,
+            Work work,
+            Map<String, String> groupSettings,
+            Optional<Zone> zone,
+            String... runOptions)
+            throws IOException {
         this.processes = processes;
         this.zone = zone;
         this.work = work;
+        this.runOptions = List.of(runOptions);
         var directory = Files.createTempDirectory(processes.directory(), "");
-        this.workLog = Files.createFile(directory.resolve(zone.toString()));
+        this.workLog =
+                Files.createFile(directory.resolve(zone.map(Zone::toString).orElse("host-" + directory.getFileName())));
         this.socket = directory.resolve("s");
         this.tokens = Files.writeString(directory.resolve("tokens"), "token-of-an-operator\n");
         var settings = new HashMap<>(groupSettings);
-        settings.put("INCUMBENT_INSTANCE_NAME", zone.toString());
-        settings.put("INCUMBENT_ELECTION_HOSTNAME", zone.toString());
+        zone.ifPresent(name -> settings.put("INCUMBENT_INSTANCE_NAME", name.toString()));
+        zone.ifPresent(name -> settings.put("INCUMBENT_ELECTION_HOSTNAME", name.toString()));
         settings.put("INCUMBENT_INSTANCE_RUNTIME_DIRECTORY", directory.toString());
         settings.put("INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString());
-        this.cluster = InstanceCluster.of(settings, zone.wrapper());
+        this.cluster = InstanceCluster.of(settings, zone.map(Zone::wrapper).orElse(List.of()));
     }
 
     /** Starts the instance, and the application unless it is still running. */
     void start() throws IOException {
-        start(Duration.ofSeconds(1));
+        instances.add(work == Work.SESSION ? startWithSession() : startWithProgram());
+        if (zone.isPresent()) {
+            forwards.add(zone.get().forward(instance().httpPort()));
+        }
     }
 
-    /** Like {@link #start()}, with the time for which a program may keep working after SIGTERM. */
-    void start(Duration stopTimeout) throws IOException {
-        instances.add(work == Work.SESSION ? startWithSession() : startWithProgram(stopTimeout));
-        forwards.add(zone.forward(instance().httpPort()));
-    }
-
-    private InstanceProcess startWithProgram(Duration stopTimeout) throws IOException {
-        return cluster.run(
-                Map.of("WORK_LOG", workLog.toString()),
-                "run",
-                "--http",
-                "--stop-timeout=" + stopTimeout.toSeconds() + "s",
-                "--",
-                "sh",
-                "-c",
-                OutageGroup.SCRIPT);
+    private InstanceProcess startWithProgram() throws IOException {
+        var arguments = new ArrayList<>(List.of("run", "--http"));
+        arguments.addAll(runOptions);
+        if (work == Work.JOB) {
+            arguments.addAll(List.of("--once", "--window=1s"));
+        }
+        arguments.addAll(List.of("--", "sh", "-c", SCRIPT));
+        return cluster.run(Map.of("WORK_LOG", workLog.toString()), arguments.toArray(String[]::new));
     }
 
     private InstanceProcess startWithSession() throws IOException {
@@ -109,9 +128,7 @@ final class ZoneMember implements AutoCloseable {
 
     /** Returns the instance's term if it reports that it is the leader. */
     Optional<Long> leaderTerm() {
-        return cluster.view(instance())
-                .filter(LeadershipView::isLeader)
-                .map(view -> view.term().orElseThrow());
+        return cluster.term(instance());
     }
 
     JsonNode status() {
@@ -123,7 +140,7 @@ final class ZoneMember implements AutoCloseable {
     }
 
     Zone zone() {
-        return zone;
+        return zone.orElseThrow();
     }
 
     /** Returns the file with the events of the work, in the format of {@code SessionWorker}. */
@@ -131,12 +148,17 @@ final class ZoneMember implements AutoCloseable {
         return workLog;
     }
 
-    /** Returns the latest log lines of this zone's instances, for a failure message. */
+    List<ApplicationProcess.Event> events() {
+        return ApplicationProcess.eventsIn(workLog);
+    }
+
+    /** Returns the latest log lines of this host's instances, for a failure message. */
     String describe() {
         var lines = instances.stream()
                 .flatMap(instance -> cluster.log(instance).lines())
                 .toList();
-        return "-- " + zone + "\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+        return "-- " + workLog.getFileName() + "\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
     }
 
     @Override
