@@ -4,6 +4,7 @@ import static io.incumbent.api.http.Requests.at;
 import static io.restassured.RestAssured.given;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.auth.TokenLine;
@@ -25,8 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -191,20 +190,16 @@ final class SignalChaos implements AutoCloseable {
 
     /** Returns the expected count per status: DEAD if the target rejects a signal permanently, otherwise COMPLETED. */
     private Map<String, Long> expectedCountsByStatus() {
-        var expected = new TreeMap<String, Long>();
-        cluster.rows("SELECT DISTINCT key FROM signals").stream()
+        return cluster.rows("SELECT DISTINCT key FROM signals").stream()
                 .map(key -> Integer.parseInt(key.substring(key.indexOf('-') + 1)))
-                .forEach(number -> expected.merge(
-                        UnreliableTarget.isPermanentlyRejected(number) ? "DEAD" : "COMPLETED", 1L, Long::sum));
-        return expected;
+                .collect(groupingBy(
+                        number -> UnreliableTarget.isPermanentlyRejected(number) ? "DEAD" : "COMPLETED", counting()));
     }
 
     private Set<Integer> deadSignalNumbers() {
-        var dead = new TreeSet<Integer>();
-        senders.sendLogs().keySet().stream()
+        return senders.sendLogs().keySet().stream()
                 .filter(UnreliableTarget::isPermanentlyRejected)
-                .forEach(dead::add);
-        return dead;
+                .collect(toSet());
     }
 
     private void listAndRetryDeadLetters() {

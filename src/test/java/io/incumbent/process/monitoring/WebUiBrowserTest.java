@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.InstanceCluster;
+import io.incumbent.process.StoreProxies;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
-import io.incumbent.stores.TcpProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,28 +69,22 @@ class WebUiBrowserTest {
                         .toString());
         try (var postgres = PostgresServer.start();
                 var redis = RedisServer.start();
-                var postgresProxy = new TcpProxy(postgres.port());
-                var redisProxy = new TcpProxy(redis.port());
+                var proxies = new StoreProxies(postgres, postgres.url(), redis);
                 var partitionControl = HttpReceiver.start();
                 var processes = ProcessGroup.named("browser").open();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                         InstanceCluster.storeEnvironment(postgres, postgres.url(), redis), settings))) {
             partitionControl.respondWith(request -> {
-                postgresProxy.setBlackhole(request.body().text().equals("PostgreSQL"));
-                redisProxy.setBlackhole(request.body().text().equals("Redis"));
+                proxies.postgres.setBlackhole(request.body().text().equals("PostgreSQL"));
+                proxies.redis.setBlackhole(request.body().text().equals("Redis"));
                 return HttpReceiver.Reply.status(200);
             });
-            var proxiedStores = Map.of(
-                    "INCUMBENT_DATABASE_URL",
-                    postgres.url().replace(":" + postgres.port(), ":" + postgresProxy.port()),
-                    "INCUMBENT_REDIS_HOSTS",
-                    "redis://127.0.0.1:" + redisProxy.port());
             // The script's own requests go to web-2, and must succeed even if a login or a query is slow.
             var longTimeouts = Map.of(
                     "INCUMBENT_DATABASE_URL", postgres.url() + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS,
                     "INCUMBENT_QUERY_TIMEOUT", "8s",
                     "INCUMBENT_FENCE_LIMIT", "6s");
-            var overrides = Map.of("web-2", longTimeouts, "web-3", proxiedStores);
+            var overrides = Map.of("web-2", longTimeouts, "web-3", proxies.environment);
             var command = new ArrayList<>(List.of(
                     "node", "src/test/web/page.mjs", partitionControl.url().toString()));
             for (var name : List.of("web-1", "web-2", "web-3", "<b>host</b>")) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.process.OperatorCli;
-import io.incumbent.process.outages.WorkHost.Work;
 import io.incumbent.process.sessions.ApplicationProcess;
 import io.incumbent.process.sessions.ClientLanguage;
 import io.incumbent.stores.ProcessGroup;
