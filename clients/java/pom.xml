@@ -184,7 +184,7 @@
 
   <profiles>
     <profile>
-      <!-- Used by make client-packages. The tests and checks run in make test-clients. -->
+      <!-- Used by make client-packages. The tests and checks run in make test SUITE=clients. -->
       <id>release</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>

@@ -9,7 +9,7 @@
 -- Makes psql exit with a nonzero code on failure. Remove this line if you use another client.
 \set ON_ERROR_STOP on
 
--- `make schema-scripts` generates the statements for tables and views.
+-- `make generate` generates the statements for tables and views.
 BEGIN;
 CREATE SCHEMA incumbent;
 ALTER TABLE public.database_identity SET SCHEMA incumbent;

@@ -16,7 +16,7 @@
 -- Makes psql exit with a nonzero code on failure. Remove this line if you use another client.
 \set ON_ERROR_STOP on
 
--- `make schema-scripts` generates this block from setup.sql.
+-- `make generate` generates this block from setup.sql.
 DO $$
 DECLARE
     schema_name CONSTANT text := coalesce(nullif(current_setting('incumbent.schema_name', true), ''), 'incumbent');

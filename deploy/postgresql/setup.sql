@@ -18,7 +18,7 @@
 -- Makes psql exit with a nonzero code on failure. Remove this line if you use another client.
 \set ON_ERROR_STOP on
 
--- `make schema-scripts` generates the list of tables in this block.
+-- `make generate` generates the list of tables in this block.
 DO $$
 DECLARE
     schema_name CONSTANT text := coalesce(nullif(current_setting('incumbent.schema_name', true), ''), 'incumbent');

@@ -1,4 +1,4 @@
-# Default values for the Incumbent chart. `make chart-docs` copies these comments into values.schema.json.
+# Default values for the Incumbent chart. `make generate` copies these comments into values.schema.json.
 
 # Lets a parent chart disable this chart. The dependency must have `condition: incumbent.enabled`.
 enabled: true

@@ -312,7 +312,7 @@ groups:
     rules:
       # Unlike IncumbentSignalsRefused, this cannot be triggered by a bad request from an unknown client. The second
       # clause covers a loss before an instance's first scrape. The third one covers the outage buffer for sources
-      # without authentication, and for earlier releases.
+      # without authentication.
       - alert: IncumbentSignalsLost
         expr: |
           sum by (cluster, namespace, group, reason) (

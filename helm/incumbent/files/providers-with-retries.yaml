@@ -1,4 +1,4 @@
-# Generated from senders.properties by `make chart-docs`.
+# Generated from senders.properties by `make generate`.
 - alertmanager
 - asana
 - eventgrid

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Marks a test that is too slow for {@code make test}, typically because it starts several processes or waits for a
- * real lease to expire. It runs in {@code make test-extended} and in every CI run.
+ * real lease to expire. It runs in {@code make test SUITE=extended} and in CI.
  */
 @Tag("extended")
 @Target({ElementType.TYPE, ElementType.METHOD})

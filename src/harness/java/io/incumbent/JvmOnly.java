@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** Marks a process test that depends on a JVM feature. {@code make test-native} skips it. */
+/** Marks a process test that depends on a JVM feature. {@code make test SUITE=native} skips it. */
 @Tag("jvm-only")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

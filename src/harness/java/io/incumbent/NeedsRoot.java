@@ -9,7 +9,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Marks a test that switches users, or creates namespaces or control groups. For other users than root, its own suite
- * skips it, and {@code make test-root} runs it through sudo. {@code .ci/run} recognizes such a skip by its reason.
+ * skips it, and {@code make test SUITE=root} runs it through sudo. {@code .ci/run} recognizes such a skip by its
+ * reason.
  */
 @Tag("root")
 @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "the root suite runs it")

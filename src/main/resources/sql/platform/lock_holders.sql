@@ -1,5 +1,5 @@
 -- The statements of Suspects, LockHolders and ClaimBlockers. Up to select_row_holder, they read only catalogs and
--- statistics, so no lock on Incumbent's tables blocks them. `make schema-scripts` generates the list of tables.
+-- statistics, so no lock on Incumbent's tables blocks them. `make generate` generates the list of tables.
 
 -- name: begin
 -- A backend belongs to its login user, so a session that has switched to a group role cannot even see its own kind. It

@@ -1,5 +1,5 @@
 -- The statements that prepare a migration, and those that check the schema, its privileges and the server.
--- `make schema-scripts` generates the lists in select_missing and select_unrelated_access.
+-- `make generate` generates the lists in select_missing and select_unrelated_access.
 
 -- name: try_lock
 -- Tries to acquire the lock, and returns the holder if another session has it. In pg_locks, classid and objid are the

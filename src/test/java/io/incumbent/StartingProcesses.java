@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Keeps starting processes while the tests of {@code make test-repeat} run. This exposes two causes of flaky tests: a
- * starting process briefly inherits every socket and file of this JVM, and a starting JVM competes for the CPU.
+ * Keeps starting processes while the tests of {@code make test SUITE=repeat} run. This exposes two causes of flaky
+ * tests: a starting process briefly inherits every socket and file of this JVM, and a starting JVM competes for the
+ * CPU.
  */
 final class StartingProcesses {
 

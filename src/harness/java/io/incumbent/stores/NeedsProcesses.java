@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Marks a test that starts the application as a real process. {@code make check} skips it, and
- * {@code make test-native} runs it against the native binary.
+ * {@code make test SUITE=native} runs it against the native binary.
  */
 @Tag(NeedsServers.TAG)
 @Tag("processes")

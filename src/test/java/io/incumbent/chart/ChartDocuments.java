@@ -41,7 +41,7 @@ final class ChartDocuments {
 
     private ChartDocuments() {}
 
-    /** Regenerates the files. Run it with {@code make chart-docs}. */
+    /** Regenerates the files. Run it with {@code make generate}. */
     public static void main(String... args) throws IOException {
         Files.writeString(SCHEMA, generateSchema());
         Files.writeString(PROVIDERS_WITH_RETRIES, generateProvidersWithRetries());
@@ -55,7 +55,7 @@ final class ChartDocuments {
         return ProviderTable.load().values().stream()
                 .filter(provider -> "true".equals(provider.settings().get("retries")))
                 .map(provider -> "- " + provider.scheme() + "\n")
-                .collect(Collectors.joining("", "# Generated from senders.properties by `make chart-docs`.\n", ""));
+                .collect(Collectors.joining("", "# Generated from senders.properties by `make generate`.\n", ""));
     }
 
     static String generateSchema() throws IOException {

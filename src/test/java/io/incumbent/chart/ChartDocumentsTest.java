@@ -33,14 +33,14 @@ class ChartDocumentsTest {
     @Test
     void schemaDescriptionsMatchValueComments() throws IOException {
         assertThat(Files.readString(ChartDocuments.SCHEMA))
-                .as("run `make config-docs`")
+                .as("run `make generate`")
                 .isEqualTo(ChartDocuments.generateSchema());
     }
 
     @Test
     void providersWithRetriesMatchProviderTable() {
         assertThat(ChartDocuments.PROVIDERS_WITH_RETRIES)
-                .as("run `make chart-docs`")
+                .as("run `make generate`")
                 .hasContent(ChartDocuments.generateProvidersWithRetries());
     }
 
@@ -48,7 +48,7 @@ class ChartDocumentsTest {
     void alertsAndDashboardMatchDeployDirectory() {
         assertThat(ChartDocuments.COPIES)
                 .allSatisfy((original, copy) ->
-                        assertThat(copy).as("run `make chart-docs`").hasSameBinaryContentAs(original));
+                        assertThat(copy).as("run `make generate`").hasSameBinaryContentAs(original));
     }
 
     @Test

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Generates the key list and the tables of the configuration reference. Run it with {@code make config-docs}. */
+/** Generates the key list and the tables of the configuration reference. Run it with {@code make generate}. */
 final class ConfigDocs {
 
     static final Path KEY_LIST = Path.of("src/main/resources/config-keys.properties");
     static final Path REFERENCE = Path.of("docs/reference/configuration.md");
 
     private static final String KEY_LIST_HEADER = """
-            # Generated from the @ConfigMapping interfaces by `make config-docs`. Do not edit.
+            # Generated from the @ConfigMapping interfaces by `make generate`. Do not edit.
             # Each line lists a configuration key and whether it is a duration. ConfigKeys reads this file.
             """;
 

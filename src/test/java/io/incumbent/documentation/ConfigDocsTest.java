@@ -25,9 +25,9 @@ class ConfigDocsTest {
         var settings = Settings.declared();
         var page = Document.read(ConfigDocs.REFERENCE);
 
-        assertThat(ConfigDocs.KEY_LIST).as("run `make config-docs`").hasContent(ConfigDocs.generateKeyList(settings));
+        assertThat(ConfigDocs.KEY_LIST).as("run `make generate`").hasContent(ConfigDocs.generateKeyList(settings));
         var generated = new Document(page.path(), ConfigDocs.generateReference(page.text(), settings));
-        assertThat(page.text()).as("run `make config-docs`").isEqualTo(generated.text());
+        assertThat(page.text()).as("run `make generate`").isEqualTo(generated.text());
     }
 
     @Test

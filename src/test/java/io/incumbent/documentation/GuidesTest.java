@@ -150,7 +150,7 @@ class GuidesTest {
     /** Runs the first two steps, which all of these guides share. */
     private void install(String page, String... hostsWithSettings) {
         guide = new Guide(page);
-        guide.next("make dist"); // make test-guides has built the archive.
+        guide.next("make dist"); // make test SUITE=guides has built the archive.
         hosts.start();
         hosts.run(guide.next("tar -xzf"), ALL);
         hosts.runWithInput("admin-secret\ndatabase-$ecret\ndatabase-$ecret\n", guide.next("psql"), "host-1")

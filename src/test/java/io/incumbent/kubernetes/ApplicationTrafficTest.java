@@ -20,8 +20,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Changes the leader of an application in its own chart while a client sends requests to its Service. Each test runs
- * several steps on one release, to save installations. {@code make test-kube ROUNDS=5} repeats the planned changes.
- * The nodes need the images from {@code src/test/application/build-images}.
+ * several steps on one release, to save installations. {@code make test SUITE=kube ROUNDS=5} repeats the planned
+ * changes. The nodes need the images from {@code src/test/application/build-images}.
  */
 @NeedsCluster
 @Execution(ExecutionMode.CONCURRENT)

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests a webhook provider that never retries, such as GitHub. Its requests are load-balanced across all instances.
- * {@code make chaos-kube} runs a longer version.
+ * {@code make test SUITE=chaos-kube} runs a longer version.
  */
 @NeedsCluster
 class NonRetryingProviderTest {

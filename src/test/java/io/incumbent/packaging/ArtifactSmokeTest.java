@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The smoke test that every archive, binary and image must pass before it is published. It exercises every bundled
- * resource, so a missing one causes a failure. Run it with {@code make test-smoke ARTIFACTS=...}.
+ * resource, so a missing one causes a failure. Run it with {@code make test SUITE=smoke ARTIFACTS=...}.
  */
 @Tag("smoke")
 @NeedsProcesses

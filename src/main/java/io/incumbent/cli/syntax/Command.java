@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * The commands and their help text, in the order in which the top-level help lists them. After changing the text, run
- * {@code make cli-docs} to update {@code docs/reference/cli.md}.
+ * {@code make generate} to update {@code docs/reference/cli.md}.
  */
 public enum Command {
     RUN(Group.SETUP, "Run a program only while this instance is the leader.", """

@@ -13,7 +13,7 @@ import org.eclipse.microprofile.config.ConfigValue;
  *
  * <p>The keys are needed before Quarkus starts and inside configuration interceptors, where the mappings are not yet
  * available, and a native image cannot inspect the interfaces by reflection. They are therefore read from a resource
- * that {@code make config-docs} generates from the interfaces.
+ * that {@code make generate} generates from the interfaces.
  */
 public final class ConfigKeys {
 

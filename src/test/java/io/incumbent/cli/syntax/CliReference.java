@@ -24,7 +24,7 @@ final class CliReference {
     static final Path PAGE = Path.of("docs/reference/cli.md");
 
     private static final String MARKER =
-            "<!-- The rest of this page is generated from the help text. To update it, run: make cli-docs -->";
+            "<!-- The rest of this page is generated from the help text. To update it, run: make generate -->";
 
     /** Identifies an option across commands. Options with the same name can have different meanings. */
     private record Option(String syntax, String description) {
@@ -38,7 +38,7 @@ final class CliReference {
 
     private CliReference() {}
 
-    /** Regenerates the page. Run by {@code make cli-docs}. */
+    /** Regenerates the page. Run by {@code make generate}. */
     public static void main(String... args) throws IOException {
         Files.writeString(PAGE, generate());
     }

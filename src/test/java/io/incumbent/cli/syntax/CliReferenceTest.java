@@ -14,7 +14,7 @@ class CliReferenceTest {
         var generated = new Document(CliReference.PAGE, CliReference.generate());
 
         assertThat(Document.read(CliReference.PAGE).text())
-                .as("Run make cli-docs")
+                .as("Run make generate")
                 .isEqualTo(generated.text());
     }
 

@@ -127,7 +127,7 @@ class EnvironmentCheckTest {
     @Test
     void knownKeysMatchConfigurationInterfaces() throws Exception {
         assertThat(ConfigKeys.ALL)
-                .as("run `make config-docs`")
+                .as("run `make generate`")
                 .containsExactlyInAnyOrderElementsOf(
                         ConfigurationKeys.withDefaults().keySet());
     }

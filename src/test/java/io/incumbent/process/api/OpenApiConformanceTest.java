@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Uses Schemathesis to send valid and invalid requests to a leader and a standby, and checks the responses against the
- * OpenAPI document. Run it with {@code make test-programs}.
+ * OpenAPI document. Run it with {@code make test SUITE=programs}.
  */
 @Tag("programs")
 @NeedsProcesses

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Tests properties that are specific to the native binary. {@code make test-native} also runs all other process tests
- * against it.
+ * Tests properties that are specific to the native binary. {@code make test SUITE=native} also runs all other process
+ * tests against it.
  */
 @Extended
 @NeedsProcesses

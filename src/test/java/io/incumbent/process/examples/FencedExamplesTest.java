@@ -122,7 +122,7 @@ class FencedExamplesTest {
         var command = switch (example) {
             case SERVICE -> {
                 var node = Program.NODE.path();
-                assumeTrue(Files.exists(NODE_MODULES.resolve("pg")), "No pg: `make test-programs` installs it.");
+                assumeTrue(Files.exists(NODE_MODULES.resolve("pg")), "No pg: `make test SUITE=programs` installs it.");
                 yield List.of(node, EXAMPLES + "/service.js", "" + port, database);
             }
             case SCHEDULER ->

@@ -77,7 +77,7 @@ class UpgradeTest {
         return Slice.of(scenarios, scenarios.size());
     }
 
-    /** Most installations upgrade this way, so CI runs this test. The other one runs in {@code make test-release}. */
+    /** Most installations upgrade this way, so CI runs this test. The other one is a release test. */
     @ParameterizedTest
     @MethodSource("rollingScenarios")
     void rollingUpgradeFromLatestReleasePreservesData(Scenario scenario) throws Exception {

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs 200 virtual threads against the production pool while the instance is the leader. Use {@code make stress-pools}
- * for a longer run.
+ * Runs 200 virtual threads against the production pool while the instance is the leader. Use
+ * {@code make test SUITE=stress-pools} for a longer run.
  */
 @QuarkusTest
 @TestProfile(LeaderProfile.class)

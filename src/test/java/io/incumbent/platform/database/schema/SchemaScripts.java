@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Generates the lists of tables, columns and indexes in the SQL scripts from the migrations and grants.sql, and the
- * body of setup-self.sql from setup.sql. All other text is preserved. Run it with {@code make schema-scripts}.
+ * body of setup-self.sql from setup.sql. All other text is preserved. Run it with {@code make generate}.
  */
 final class SchemaScripts {
 

@@ -18,7 +18,7 @@ class SchemaScriptsTest {
     void generatedPartsAreUpToDate() throws IOException {
         SchemaScripts.generate(url, Files.readString(SchemaScripts.GRANTS))
                 .forEach((file, content) ->
-                        assertThat(file).as("run `make schema-scripts`").hasContent(content));
+                        assertThat(file).as("run `make generate`").hasContent(content));
     }
 
     @Test
