@@ -1,7 +1,7 @@
 package io.incumbent.api.access;
 
 import io.incumbent.platform.config.TextFile;
-import io.incumbent.platform.network.UnderscoreHostVerifier;
+import io.incumbent.platform.tls.UnderscoreHostVerifier;
 import io.incumbent.platform.tls.TlsMaterial;
 import jakarta.inject.Singleton;
 import java.io.IOException;

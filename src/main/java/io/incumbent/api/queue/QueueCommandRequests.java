@@ -37,18 +37,7 @@ final class QueueCommandRequests {
             SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, Optional<String> reason) {
 
         static ReplayRequest parse(byte[] json) {
-            var body = JsonBody.parse(
-                    json,
-                    "source",
-                    "error",
-                    "exactError",
-                    "receivedAfter",
-                    "receivedBefore",
-                    "completedAfter",
-                    "completedBefore",
-                    "name",
-                    "cursor",
-                    "reason");
+            var body = parseWithFilter(json, "completedAfter", "completedBefore", "name", "cursor", "reason");
             var receivedAfter = body.field("receivedAfter");
             var receivedBefore = body.field("receivedBefore");
             var received = parseRange(receivedAfter, receivedBefore);
@@ -73,19 +62,7 @@ final class QueueCommandRequests {
             SignalFilter filter, long maxCount, boolean dryRun, Optional<BatchCursor> cursor, Optional<String> reason) {
 
         static BulkDeleteRequest parse(byte[] json) {
-            var body = JsonBody.parse(
-                    json,
-                    "status",
-                    "source",
-                    "error",
-                    "exactError",
-                    "receivedAfter",
-                    "receivedBefore",
-                    "changedBefore",
-                    "maxCount",
-                    "dryRun",
-                    "cursor",
-                    "reason");
+            var body = parseWithFilter(json, "status", "changedBefore", "maxCount", "dryRun", "cursor", "reason");
             var status = body.field("status");
             var selected = status.asString()
                     .flatMap(DeliveryStatus::of)
@@ -116,15 +93,7 @@ final class QueueCommandRequests {
     record BulkRetryRequest(Selection selection) {
 
         static BulkRetryRequest parse(byte[] json) {
-            var body = JsonBody.parse(
-                    json,
-                    "status",
-                    "source",
-                    "error",
-                    "exactError",
-                    "receivedAfter",
-                    "receivedBefore",
-                    "attemptedBefore");
+            var body = parseWithFilter(json, "status", "attemptedBefore");
             var status = body.field("status");
             return new BulkRetryRequest(new Selection(
                     status.asString()
@@ -143,6 +112,12 @@ final class QueueCommandRequests {
                     .filter(status -> status.name().equals(name))
                     .findFirst();
         }
+    }
+
+    /** Parses a body that has the fields of a filter, and the given ones. */
+    private static JsonBody parseWithFilter(byte[] json, String... fields) {
+        var filter = Stream.of("source", "error", "exactError", "receivedAfter", "receivedBefore");
+        return JsonBody.parse(json, Stream.concat(filter, Stream.of(fields)).toArray(String[]::new));
     }
 
     private static SignalFilter parseFilter(

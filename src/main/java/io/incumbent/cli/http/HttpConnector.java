@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
-import io.incumbent.platform.network.UnderscoreHostVerifier;
+import io.incumbent.platform.tls.UnderscoreHostVerifier;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;

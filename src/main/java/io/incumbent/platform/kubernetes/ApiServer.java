@@ -10,7 +10,7 @@ import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
-import io.incumbent.platform.network.UnderscoreHostTls;
+import io.incumbent.platform.tls.UnderscoreHostTls;
 import io.incumbent.platform.time.Backoff;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

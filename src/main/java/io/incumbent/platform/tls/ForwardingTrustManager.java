@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Forwards each check to the trust manager that is current at that time. */
-final class ForwardingTrustManager extends X509ExtendedTrustManager {
+class ForwardingTrustManager extends X509ExtendedTrustManager {
 
     private final TlsLoader<X509ExtendedTrustManager> current;
 

@@ -73,20 +73,12 @@ final class SystemCas {
                 ? Files.list(location).filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
                 : Stream.of(location)) {
             for (var file : files.toList()) {
-                try {
-                    certificates.addAll(PemFile.read("a CA location", file).validCertificates());
-                } catch (IOException e) {
-                    warnAbout(e); // A binary file in a directory must not hide the other files.
-                }
+                certificates.addAll(PemFile.read("a CA location", file).validCertificates());
             }
         } catch (IOException e) {
-            warnAbout(e);
+            LOG.warn(LogMessage.of("cannot read system CA certificates; check SSL_CERT_FILE and SSL_CERT_DIR")
+                    .with("error", e.getMessage()));
         }
         return certificates;
-    }
-
-    private static void warnAbout(IOException error) {
-        LOG.warn(LogMessage.of("cannot read system CA certificates; check SSL_CERT_FILE and SSL_CERT_DIR")
-                .with("error", error.getMessage()));
     }
 }

@@ -233,7 +233,7 @@ class SignalQueryApiTest {
                 .body("parameter", is("sources"))
                 .body(
                         "expected",
-                        is("status, source, error, exactError, receivedAfter, receivedBefore, attemptedBefore"));
+                        is("source, error, exactError, receivedAfter, receivedBefore, status, attemptedBefore"));
     }
 
     @ParameterizedTest

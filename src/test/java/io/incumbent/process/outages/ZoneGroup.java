@@ -99,13 +99,12 @@ final class ZoneGroup implements AutoCloseable {
         });
     }
 
-    /** A leader that cannot ride through would pass every check. Earlier releases do not report whether it can. */
+    /** A leader that cannot ride through would pass every check. */
     void awaitRideThroughAvailable(Zone leader) {
         eventually("ride-through is available")
                 .untilAsserted(() -> assertThatObject(member(leader).status())
                         .as(this::describe)
-                        .matches(status -> status.isObject()
-                                && status.at("/rideThrough/available").asBoolean(true)));
+                        .matches(status -> status.at("/rideThrough/available").asBoolean()));
     }
 
     /** Waits until the work makes a step in one of the zones after the given time, and returns the first such step. */

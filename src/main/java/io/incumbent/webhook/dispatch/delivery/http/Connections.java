@@ -1,6 +1,6 @@
 package io.incumbent.webhook.dispatch.delivery.http;
 
-import io.incumbent.platform.network.UnderscoreHostTls;
+import io.incumbent.platform.tls.UnderscoreHostTls;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.platform.tls.TlsMaterial;

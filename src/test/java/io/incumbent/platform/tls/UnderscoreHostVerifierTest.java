@@ -1,8 +1,7 @@
-package io.incumbent.platform.network;
+package io.incumbent.platform.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.platform.tls.TlsFiles;
 import io.incumbent.webhook.dispatch.delivery.http.CertificateFiles;
 import java.net.InetAddress;
 import java.util.Optional;

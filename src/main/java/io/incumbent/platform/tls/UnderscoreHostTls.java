@@ -1,4 +1,4 @@
-package io.incumbent.platform.network;
+package io.incumbent.platform.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -72,9 +72,10 @@ public final class UnderscoreHostTls extends JdkSSLEngineOptions {
         @Override
         public SslContext create() throws SSLException {
             try {
-                var trust = configuredTrust == null ? systemTrust() : configuredTrust;
-                var manager =
-                        new UnderscoreHostTrustManager((X509ExtendedTrustManager) trust.getTrustManagers()[0], host);
+                var trust = configuredTrust == null
+                        ? KeyStores.trustManagerOf(/* store= */ null)
+                        : (X509ExtendedTrustManager) configuredTrust.getTrustManagers()[0];
+                var manager = new UnderscoreHostTrustManager(trust, host);
                 super.trustManagerFactory(TrustOptions.wrap(manager).getTrustManagerFactory(null));
             } catch (Exception e) {
                 throw new SSLException(e);
@@ -99,12 +100,6 @@ public final class UnderscoreHostTls extends JdkSSLEngineOptions {
                         List.of(new SNIServerName(StandardConstants.SNI_HOST_NAME, host.getBytes(US_ASCII)) {}));
                 engine.setSSLParameters(parameters);
             }
-        }
-
-        private static TrustManagerFactory systemTrust() throws GeneralSecurityException {
-            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init((KeyStore) null);
-            return trust;
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.incumbent.platform.network;
+package io.incumbent.platform.tls;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
