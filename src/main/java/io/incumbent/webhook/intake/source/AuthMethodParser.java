@@ -35,10 +35,10 @@ record AuthMethodParser(SourceSettings settings, Provider provider) {
     /** A secret that the user has chosen may contain a comma, so only an unmistakable list is an error. */
     private void checkSingleSecret(String secret) {
         var advice = " To accept several secrets, list them in " + settings.key("secrets") + " instead.";
-        if (secret.matches(".*, *whsec_.*")) {
+        if (secret.matches(".*whsec_.*,.*whsec_.*")) {
             throw settings.invalid("secret", "contains a list, but takes only one secret." + advice);
         }
-        if (secret.contains(",")) {
+        if (secret.contains(",") && !secret.startsWith("v1,whsec_")) { // Supabase displays its secrets in this form.
             LOG.warn(settings.key("secret") + " contains a comma, which is read as a part of the secret." + advice);
         }
     }
