@@ -1,8 +1,8 @@
 package io.incumbent.api.access;
 
 import io.incumbent.platform.config.TextFile;
-import io.incumbent.platform.tls.UnderscoreHostVerifier;
 import io.incumbent.platform.tls.TlsMaterial;
+import io.incumbent.platform.tls.UnderscoreHostVerifier;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Path;

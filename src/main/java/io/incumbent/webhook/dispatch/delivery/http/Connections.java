@@ -1,9 +1,9 @@
 package io.incumbent.webhook.dispatch.delivery.http;
 
-import io.incumbent.platform.tls.UnderscoreHostTls;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.platform.tls.TlsMaterial;
+import io.incumbent.platform.tls.UnderscoreHostTls;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioChannelOption;
