@@ -1,79 +1,34 @@
 package io.incumbent.api.status;
 
-import static java.time.temporal.ChronoUnit.MILLIS;
-
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.StdSerializer;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
-import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.platform.database.connection.PoolState;
 import io.incumbent.platform.database.schema.DatabaseStatus;
 import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.webhook.dispatch.queue.DeadSignals.Summary;
-import io.quarkus.runtime.annotations.RegisterForReflection;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes the state of an instance as JSON. The fields are documented in META-INF/openapi.yaml. Each component of a
- * record becomes a field of the API, unless the record has a serializer here. Jackson inspects a type in either case,
- * so all of them are registered for reflection.
- */
-@RegisterForReflection(
-        targets = {
-            LeaderRecord.class,
-            LeadershipState.Application.class,
-            LeadershipState.Pause.class,
-            LeadershipState.Stores.class,
-            LeadershipState.WaitingFor.class,
-            OutageLog.LastError.class,
-            OutageLog.Status.class,
-            DatabaseStatus.MigrationProgress.class,
-            PoolState.class,
-            PublicRole.class,
-            Summary.class,
-            Term.class
-        })
+/** Encodes the state of an instance as JSON. The fields are documented in META-INF/openapi.yaml. */
 public final class StatusJson {
-
-    private static final ObjectWriter WRITER = JsonMapper.builder()
-            .addModule(new Jdk8Module())
-            .addModule(new SimpleModule()
-                    .addSerializer(writeAs(JsonObject.class, JsonObject::getMap))
-                    .addSerializer(writeAs(
-                            Instant.class, time -> time.truncatedTo(MILLIS).toString()))
-                    .addSerializer(writeAs(Duration.class, Duration::toMillis))
-                    .addSerializer(writeAs(Term.class, Term::number))
-                    .addSerializer(writeAs(PublicRole.class, role -> role.name().toLowerCase(Locale.ROOT)))
-                    .addSerializer(writeAs(LeaderRecord.class, StatusJson::leader))
-                    .addSerializer(writeAs(Summary.class, StatusJson::deadLetters)))
-            .build()
-            .writer();
 
     private StatusJson() {}
 
-    /** Encodes an object, writing an empty {@code Optional} as null and times with millisecond precision. */
+    /**
+     * Encodes an object, writing an empty {@code Optional} as null and times with millisecond precision. This avoids
+     * reflection because it is a hot path: applications check leadership before every action.
+     */
     public static String encode(JsonObject fields) {
-        try {
-            return WRITER.writeValueAsString(fields);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.encode(toJsonValue(fields));
     }
 
     /**
@@ -102,25 +57,69 @@ public final class StatusJson {
                         .put("failing", failingInGroup));
     }
 
-    private static JsonObject leader(LeaderRecord leader) {
-        return new JsonObject()
-                .put("instance", leader.instance())
-                .put("hostname", leader.hostname())
-                .putNull("address") // The API defines this field as always null.
-                .put("term", leader.term())
-                .put("since", leader.since().toString());
-    }
-
-    private static JsonObject deadLetters(Summary summary) {
-        return JsonObject.of("count", summary.count(), "causes", summary.causes(), "lastAt", summary.lastAt());
-    }
-
-    private static <T> StdSerializer<T> writeAs(Class<T> type, Function<T, Object> replacement) {
-        return new StdSerializer<>(type) {
-            @Override
-            public void serialize(T value, JsonGenerator json, SerializerProvider provider) throws IOException {
-                provider.defaultSerializeValue(replacement.apply(value), json);
-            }
+    private static @Nullable Object toJsonValue(@Nullable Object value) {
+        return switch (value) {
+            case Optional<?> optional -> toJsonValue(optional.orElse(null));
+            case List<?> list -> list.stream().map(StatusJson::toJsonValue).toList();
+            case Instant time -> time.truncatedTo(ChronoUnit.MILLIS).toString();
+            case Duration duration -> duration.toMillis();
+            case Term term -> term.number();
+            case LeadershipState.PublicRole role -> role.name().toLowerCase(Locale.ROOT);
+            case LeaderRecord leader ->
+                new JsonObject()
+                        .put("instance", leader.instance())
+                        .put("hostname", leader.hostname())
+                        .putNull("address") // The API defines this field as always null.
+                        .put("term", leader.term().number())
+                        .put("since", leader.since().toString());
+            case Summary deadLetters ->
+                convertFields(new JsonObject()
+                        .put("count", deadLetters.count())
+                        .put("causes", deadLetters.causes())
+                        .put("lastAt", deadLetters.lastAt()));
+            case LeadershipState.WaitingFor waitingFor ->
+                convertFields(new JsonObject()
+                        .put("code", waitingFor.code())
+                        .put("detail", waitingFor.detail())
+                        .put("since", waitingFor.since())
+                        .put("until", waitingFor.until()));
+            case LeadershipState.Stores stores ->
+                convertFields(new JsonObject().put("redis", stores.redis()).put("postgresql", stores.postgresql()));
+            case LeadershipState.Pause pause ->
+                convertFields(new JsonObject().put("since", pause.since()).put("reason", pause.reason()));
+            case LeadershipState.Application application ->
+                convertFields(new JsonObject()
+                        .put("healthy", application.healthy())
+                        .put("detail", application.detail())
+                        .put("since", application.since()));
+            case OutageLog.Status(var reachable, var since, var code, var lastError) ->
+                convertFields(new JsonObject()
+                        .put("reachable", reachable)
+                        .put("since", since)
+                        .put("code", code)
+                        .put("lastError", lastError));
+            case OutageLog.LastError error ->
+                convertFields(new JsonObject().put("code", error.code()).put("at", error.at()));
+            case DatabaseStatus.MigrationProgress progress ->
+                convertFields(new JsonObject()
+                        .put("done", progress.done())
+                        .put("total", progress.total())
+                        .put("migration", progress.migration()));
+            case PoolState(var name, var size, var inUse, var waiting, var exhaustedSince) ->
+                convertFields(new JsonObject()
+                        .put("name", name)
+                        .put("size", size)
+                        .put("inUse", inUse)
+                        .put("waiting", waiting)
+                        .put("exhaustedSince", exhaustedSince));
+            case JsonObject object -> convertFields(object);
+            case null, default -> value;
         };
+    }
+
+    private static JsonObject convertFields(JsonObject object) {
+        var json = new JsonObject();
+        object.getMap().forEach((name, value) -> json.put(name, toJsonValue(value)));
+        return json;
     }
 }
