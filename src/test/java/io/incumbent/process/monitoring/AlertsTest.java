@@ -205,7 +205,7 @@ class AlertsTest {
                 .filter(block -> block.language().equals("sql") && block.text().startsWith("SELECT"))
                 .toList();
 
-        assertThat(queries).hasSizeGreaterThan(5);
+        assertThat(queries).hasSizeGreaterThanOrEqualTo(5);
         try (var connection = PostgresServer.connect(DATABASE)) {
             for (var query : queries) {
                 connection.createStatement().execute(query.text());

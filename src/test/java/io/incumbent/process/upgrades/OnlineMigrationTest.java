@@ -37,23 +37,12 @@ class OnlineMigrationTest {
                         InstanceCluster.STALL_TOLERANT_TIMINGS,
                         InstanceCluster.storeEnvironment(postgres, url, redis)));
                 var reader = PostgresServer.connect(url)) {
-            var leader = cluster.start(Map.of("INCUMBENT_DATABASE_URL", url + "?currentSchema=public,aside"));
+            var leader = cluster.start();
             long term = cluster.leaderTerm(cluster.awaitLeader());
-            // Undo the migration that alters the leadership table, so that the next instance tries to apply it again.
-            PostgresServer.execute(
-                    url,
-                    "CREATE SCHEMA aside",
-                    "ALTER TABLE leadership_orders SET SCHEMA aside",
-                    "ALTER TABLE leadership_lease SET SCHEMA aside",
-                    "ALTER TABLE delivery_pauses SET SCHEMA aside",
-                    "ALTER TABLE work_failures SET SCHEMA aside",
-                    "ALTER TABLE leadership_jobs SET SCHEMA aside",
-                    "ALTER TABLE signal_requests SET SCHEMA aside",
-                    "ALTER VIEW instance_failures SET SCHEMA aside",
-                    "ALTER FUNCTION incumbent_timeline SET SCHEMA aside",
-                    "DELETE FROM incumbent_schema_history WHERE version::int >= 6");
+            // Forget the migration that locks the instances' table, so that the next instance tries to apply it again.
+            PostgresServer.execute(url, "DELETE FROM incumbent_schema_history WHERE version::int >= 31");
             reader.setAutoCommit(false);
-            reader.createStatement().execute("SELECT FROM leadership");
+            reader.createStatement().execute("SELECT FROM instance_metadata");
 
             var upgradedInstance = cluster.start(Map.of("INCUMBENT_SCHEMA_MAX_BACKOFF", "500ms"));
             await("repeated migration attempts")

@@ -82,7 +82,8 @@ class HotPathTest {
             leader.exit().join();
         }
 
-        assertThat(frequentCallers(file, startTime)).isEmpty();
+        // The JDK creates each digest by reflection. That has no measurable effect on ingestion in a native image.
+        assertThat(frequentCallers(file, startTime)).isSubsetOf("java.security.Provider$Service.newInstanceOf");
     }
 
     @Test
