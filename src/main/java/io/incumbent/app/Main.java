@@ -127,6 +127,7 @@ public final class Main {
             }
             case Action.VerifyInstance(var command) -> {
                 StartupSettings.logToStandardError();
+                StartupSettings.checkConfigFiles();
                 queryDatabase(DatabaseElectionSource.class, command);
             }
             case Action.QueryHealth(boolean observerResponds) -> {

@@ -15,7 +15,9 @@ import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Loads the certificates of the HTTP servers as Quarkus does. Quarkus loads them only when it starts to listen, which
@@ -96,12 +98,19 @@ public class ServerTls {
         } catch (Exception e) {
             var cause = e instanceof FileSystemException file
                     ? file.getFile() + ": " + TextFile.describe(file)
-                    : e.getMessage();
+                    : e.getMessage() + describeFiles(certificate);
             throw new ConfigurationException(
-                    ("cannot use the certificate in %s.* (%s). Set %1$s.files and %1$s.key-files to readable PEM files,"
-                                    + " or correct the key store settings.")
+                    ("cannot use the certificate in %s.* (%s). Set %1$s.files and %1$s.key-files to readable PEM files"
+                                    + " in UTF-8, or correct the key store settings.")
                             .formatted(prefix, cause),
                     e);
         }
+    }
+
+    private static String describeFiles(CertificateConfig certificate) {
+        var files = Stream.of(certificate.files(), certificate.keyFiles())
+                .flatMap(paths -> paths.orElse(List.of()).stream())
+                .toList();
+        return files.isEmpty() ? "" : "; files: " + files;
     }
 }

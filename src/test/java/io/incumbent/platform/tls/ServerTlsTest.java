@@ -50,6 +50,7 @@ class ServerTlsTest {
             SSL.files=CERT SSL.key-files=KEY SSL.reload-period=5s  | reload-period is 5s
             quarkus.http.insecure-requests=disabled                | there is no certificate
             quarkus.http.tls-configuration-name=web                | no quarkus.tls.web.* settings
+            quarkus.http.ssl.certificate.files=CERT                | ; files: [
             quarkus.management.ssl.certificate.files=CERT          | in quarkus.management.ssl.certificate
             """)
     void rejectsSettingsWithWhichServerCannotStart(String settings, String expected) {

@@ -90,6 +90,9 @@ class CommandsWithoutHttpTest {
             var wrongPassword = InstanceCluster.withOverrides(
                     settings(local, port), Map.of("INCUMBENT_DATABASE_PASSWORD_FILE", "/missing"));
 
+            var invalid = Files.writeString(directory.resolve("invalid.env"), "INCUMBENT_DATABASE_PASSWORD=a$unset");
+            assertThat(cluster.execute(settings(other, port), 1, "cordon", "x", "--config", invalid.toString()))
+                    .contains("invalid.env, line 1");
             cluster.execute(settings(other, port), 0, "pause");
             cluster.execute(settings(other, port), 1, "queue", "pause");
             assertThat(cluster.execute(sameTables, 0, "queue", "pause", "--source", "typo"))

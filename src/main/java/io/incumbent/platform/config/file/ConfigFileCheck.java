@@ -100,7 +100,8 @@ final class ConfigFileCheck {
         var setting = SettingNames.similarKey(name).orElse(name);
         var error = EnvironmentCheck.findUnknownVariable(variable);
         if (error.isPresent()) {
-            report(entry, setting, /* fatal= */ true, mayIncludeValue(entry, name) ? "unknown setting." : error.get());
+            var withoutName = "unknown setting. " + SettingNames.hint(name, /* asVariable= */ true);
+            report(entry, setting, /* fatal= */ true, mayIncludeValue(entry, name) ? withoutName : error.get());
         } else if (!mayIncludeValue(entry, name)) {
             EnvironmentCheck.findIgnoredVariables(variable)
                     .forEach(warning -> report(entry, setting, /* fatal= */ false, warning));

@@ -107,6 +107,12 @@ class ConfigFilesTest {
     }
 
     @Test
+    void suggestsNameForMisspelledSecret() throws IOException {
+        var file = write(".env", "INCUMBENT_DATABASE_PASSWORDD=hunter2");
+        assertRejected(file, "Did you mean INCUMBENT_DATABASE_PASSWORD?");
+    }
+
+    @Test
     void rejectsCarriageReturnAsLineEnding() throws IOException {
         assertRejected(write(PROPERTIES, "a=b\r" + GROUP + "=hunter2\r"), "line endings");
     }
