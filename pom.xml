@@ -181,6 +181,8 @@
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.7</version></dependency>
     <!-- Measures the edit distance, to suggest the setting that a misspelled name stands for. -->
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-text</artifactId></dependency>
+    <!-- Small helpers that the JDK lacks, such as the minimum of two durations. Commons Text needs it too. -->
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId></dependency>
     <!-- Generates the software bill of materials during the build. Not used at run time. -->
     <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-cyclonedx</artifactId></dependency>
     <dependency>

@@ -43,6 +43,7 @@ class ArchitectureTest {
      */
     private static final Pattern ALLOWED_PURE_IMPORT =
             Pattern.compile("java\\.(lang|math|time|util)\\.(?!concurrent\\.|logging\\.).*"
+                    + "|org\\.apache\\.commons\\.lang3\\.compare\\..*"
                     + "|org\\.jspecify\\.annotations\\..*|(com\\.oracle\\.svm|org\\.graalvm)\\..*");
 
     private static final Pattern LIFECYCLE_EVENT =

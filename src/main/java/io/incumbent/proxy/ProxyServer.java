@@ -3,7 +3,6 @@ package io.incumbent.proxy;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -15,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Runs the proxy on an event loop of its own, so that it shares no thread with the Redis client or the probes. Other
@@ -179,7 +179,7 @@ final class ProxyServer {
     void finishRequests() throws InterruptedException {
         await(LINGER, () -> false); // A sleep that cancelWaits() can end.
         loop.execute(connections::stopAccepting);
-        var limit = Durations.max(settings.waitTimeout().plus(CLEANUP_TIME), target.stopTimeout())
+        var limit = ComparableUtils.max(settings.waitTimeout().plus(CLEANUP_TIME), target.stopTimeout())
                 .minus(spentInShutdown);
         var rejectAt = Deadline.after(limit.minus(CLEANUP_TIME), System.nanoTime());
         await(limit, () -> {

@@ -8,7 +8,6 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.os.Kernel;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.lifecycle.JobLifecycle;
 import io.incumbent.run.lifecycle.Lifecycle;
@@ -31,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Runs the program while this instance is the leader. A single thread passes events to a {@link Lifecycle}, which
@@ -211,7 +211,7 @@ public final class ProgramLoop {
         long now = ticker.nanos();
         var remaining =
                 lifecycle.wakeAt(state, now).map(at -> at.remaining(now)).orElse(MAX_POLL_INTERVAL);
-        return Durations.min(remaining, MAX_POLL_INTERVAL);
+        return ComparableUtils.min(remaining, MAX_POLL_INTERVAL);
     }
 
     private void detectExit() throws InterruptedException {

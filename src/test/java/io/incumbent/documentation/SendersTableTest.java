@@ -1,16 +1,19 @@
 package io.incumbent.documentation;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.webhook.intake.source.Provider;
 import io.incumbent.webhook.intake.source.ProviderTable;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the provider table in the manual matches the built-in schemes. */
 class SendersTableTest {
+
+    private static final Map<String, Map<String, String>> ROWS = ProviderTable.readRows();
 
     @Test
     void listsEveryProviderWithItsRequiredSettings() {
@@ -19,10 +22,14 @@ class SendersTableTest {
 
     static String table() {
         return ProviderTable.load().values().stream()
-                .filter(provider -> provider.status() != Provider.Status.GENERIC)
+                .filter(provider -> !metadata(provider, "status").equals("generic"))
                 .map(SendersTableTest::row)
                 .sorted(String.CASE_INSENSITIVE_ORDER)
                 .collect(joining("\n"));
+    }
+
+    private static String metadata(Provider provider, String property) {
+        return requireNonNull(requireNonNull(ROWS.get(provider.scheme())).get(property));
     }
 
     private static String row(Provider provider) {
@@ -34,13 +41,13 @@ class SendersTableTest {
         return "| [%s](%s) | `scheme=%s`%s | %s | %s | %s | %s |"
                 .formatted(
                         provider.name(),
-                        provider.reference().orElseThrow(),
+                        metadata(provider, "reference"),
                         provider.scheme(),
                         settings,
                         inlineCode(row.getOrDefault("signature-header", row.getOrDefault("secret-pointer", ""))),
                         inlineCode(row.getOrDefault("id", "")),
                         "false".equals(row.get("retries")) ? "no" : "yes",
-                        provider.status().name().toLowerCase(Locale.ROOT));
+                        metadata(provider, "status"));
     }
 
     /** Formats the first of several alternative locations as inline code. */

@@ -46,7 +46,7 @@ import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.platform.database.query.QueryConfig;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.schema.DatabaseStatus;
@@ -154,7 +154,7 @@ public final class TestCoordinator implements AutoCloseable {
         var storeBeans = new StoreBeans(config, identity, timing, ticker);
         var stores = storeBeans.stores(
                 storeBeans.calls(
-                        new DatabaseErrorMessage(TestConfig.of(DatabaseConfig.class, settings)),
+                        DatabaseErrorMessages.of(TestConfig.of(DatabaseConfig.class, settings)),
                         new RedisErrorMessage(TestConfig.of(RedisConfig.class, settings))),
                 storeBeans.redis(() -> () -> redis),
                 storeBeans.redisReplicas(TestConfig.of(RedisConfig.class, settings)),

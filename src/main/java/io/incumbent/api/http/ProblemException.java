@@ -3,8 +3,6 @@ package io.incumbent.api.http;
 /** Aborts a REST request with a {@link Problem}. It has no stack trace, because any client can trigger it. */
 public final class ProblemException extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final transient Problem problem;
 
     public ProblemException(Problem problem) {

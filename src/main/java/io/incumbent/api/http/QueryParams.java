@@ -5,7 +5,6 @@ import static java.time.temporal.ChronoUnit.MICROS;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.platform.logging.LogText;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.quarkus.runtime.configuration.DurationConverter;
 import jakarta.ws.rs.core.Response;
@@ -25,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.compare.ComparableUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +91,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
         var expected = "a positive integer with a unit (ms, s, m, h or d), such as 30s";
         return parameter("stale-after", expected, value -> tryMatch(DURATION, value))
                 .map(text -> DurationConverter.parseDuration(text.group()))
-                .map(duration -> Durations.min(duration, MAX_STALE_AFTER));
+                .map(duration -> ComparableUtils.min(duration, MAX_STALE_AFTER));
     }
 
     public Optional<DeliveryStatus> status() {

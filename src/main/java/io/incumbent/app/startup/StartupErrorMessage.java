@@ -3,7 +3,6 @@ package io.incumbent.app.startup;
 import io.incumbent.check.Redaction;
 import io.incumbent.platform.config.SecretRecorder;
 import io.incumbent.platform.config.SettingNames;
-import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.LogText;
 import io.quarkus.runtime.QuarkusBindException;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /** Turns a startup failure that an operator can fix into a one-line message without a stack trace. */
 public final class StartupErrorMessage {
@@ -51,7 +51,7 @@ public final class StartupErrorMessage {
 
     /** Describes a failure that {@link #explain} does not recognize. */
     public static String rootCause(Throwable cause) {
-        return LogText.oneLine(Causes.of(cause).toList().getLast().toString());
+        return LogText.oneLine(ExceptionUtils.getRootCause(cause).toString());
     }
 
     private static Optional<String> describe(Throwable cause) {

@@ -1,5 +1,7 @@
 package io.incumbent.cli.output;
 
+import static org.apache.commons.lang3.StringUtils.abbreviate;
+
 import io.incumbent.platform.logging.LogText;
 import java.io.Console;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ public final class TextTable {
     private static final int MAX_LINE_WIDTH = 100;
     private static final int MAX_CELL_WIDTH = 40;
     private static final String COLUMN_SEPARATOR = "  ";
+    private static final String ELLIPSIS = "…";
 
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -51,7 +54,7 @@ public final class TextTable {
                 line.append(cell).repeat(' ', widths[i] - cell.length()).append(COLUMN_SEPARATOR);
             }
             var fullLine = line.toString().stripTrailing();
-            text.append(fitTerminal ? truncate(fullLine, Math.max(MAX_LINE_WIDTH, widths[0])) : fullLine)
+            text.append(fitTerminal ? abbreviate(fullLine, ELLIPSIS, Math.max(MAX_LINE_WIDTH, widths[0])) : fullLine)
                     .append(System.lineSeparator());
         }
         return text.toString();
@@ -60,10 +63,6 @@ public final class TextTable {
     /** Returns the sanitized text of a cell. Values are untrusted, and could contain terminal escape sequences. */
     private static String cell(List<String> row, int column, boolean fitTerminal) {
         var text = LogText.oneLine(row.get(column));
-        return fitTerminal && column > 0 && column < row.size() - 1 ? truncate(text, MAX_CELL_WIDTH) : text;
-    }
-
-    private static String truncate(String text, int maxLength) {
-        return text.length() > maxLength ? text.substring(0, maxLength - 1) + "…" : text;
+        return fitTerminal && column > 0 && column < row.size() - 1 ? abbreviate(text, ELLIPSIS, MAX_CELL_WIDTH) : text;
     }
 }

@@ -3,11 +3,11 @@ package io.incumbent.cli.smoke;
 import io.incumbent.election.WorkState;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /** Verifies that the leader's work keeps running. One poll is not enough, because a crashing program runs briefly. */
 final class RunningWork {
@@ -23,7 +23,7 @@ final class RunningWork {
     private Optional<Observation> observation = Optional.empty();
 
     RunningWork(Duration timeout, Ticker ticker) {
-        this.observationTime = Durations.min(timeout.dividedBy(2), OBSERVATION_TIME);
+        this.observationTime = ComparableUtils.min(timeout.dividedBy(2), OBSERVATION_TIME);
         this.ticker = ticker;
     }
 

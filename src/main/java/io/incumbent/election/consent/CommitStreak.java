@@ -4,9 +4,9 @@ import io.incumbent.election.protocol.ConsentRequest;
 import io.incumbent.election.protocol.Event.TakeoverResult;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * A series of successful takeover tests. While the leader is asking for consent, a standby repeatedly tests whether it
@@ -51,7 +51,7 @@ record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked,
      * justify a veto sooner, the test moves up to that time, but stays at least one consent poll interval away.
      */
     CommitStreak withNextTest(ConsentRequest request, Timing timing, long now) {
-        var next = Deadline.after(Durations.max(request.renewInterval().dividedBy(2), MIN_TEST_INTERVAL), now);
+        var next = Deadline.after(ComparableUtils.max(request.renewInterval().dividedBy(2), MIN_TEST_INTERVAL), now);
         if (since.isPresent() && !justifiesVetoOf(request, timing)) {
             next = next.earlier(Deadline.after(timing.vetoDelay(request), since.get()));
         }

@@ -10,7 +10,6 @@ import io.incumbent.election.store.Rank;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Hands leadership over to an instance of higher priority once that instance has been eligible for the failback delay.
@@ -40,7 +40,7 @@ public final class Failback implements PollListener {
     public Failback(Duration delay, Timing timing, int priority, Handover handover) {
         this.delay = delay;
         // An attempt can interrupt the work, so even a short delay must not make it repeat continuously.
-        this.retryDelay = Durations.max(delay, timing.ttl());
+        this.retryDelay = ComparableUtils.max(delay, timing.ttl());
         this.renewInterval = timing.renewInterval();
         this.priority = priority;
         this.handover = handover;

@@ -1,6 +1,5 @@
 package io.incumbent.election.history;
 
-import io.incumbent.election.loop.BlockingTask;
 import io.incumbent.election.store.TermStore.GapCause;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
@@ -10,13 +9,14 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.function.FailableRunnable;
 
 /**
  * Tracks each <em>gap</em>, a period in which this instance saw no leader, and writes its cause to the history as soon
  * as PostgreSQL is available. The election thread updates the report after each step. Nothing is written for a gap with
  * an unknown cause, so another instance can still supply one.
  */
-public final class GapReport implements BlockingTask.Action {
+public final class GapReport implements FailableRunnable<Exception> {
 
     /** The maximum number of unwritten gaps, which is enough for about an hour of one-minute outages. */
     static final int MAX_PENDING = 64;

@@ -4,12 +4,12 @@ import io.incumbent.election.postgres.InstanceHeartbeatConfig;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
-import io.incumbent.platform.time.Durations;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /** Deletes this group's terms and instances once their retention period has passed. */
 @Singleton
@@ -56,7 +56,7 @@ public final class HistoryRetention {
     }
 
     public Duration shortestRetention() {
-        return Durations.min(config.retention(), config.instanceRetention());
+        return ComparableUtils.min(config.retention(), config.instanceRetention());
     }
 
     /** Deletes one batch of expired rows in the connection's current transaction. */

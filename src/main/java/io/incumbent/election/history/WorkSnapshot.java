@@ -48,12 +48,7 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
             Duration ledFor,
             Optional<String> state,
             Optional<WorkStart> start,
-            List<FailingTask> failingTasks) {
-
-        public Holder(long term, Duration ledFor, Optional<String> state, Optional<WorkStart> start) {
-            this(term, ledFor, state, start, List.of());
-        }
-    }
+            List<FailingTask> failingTasks) {}
 
     /** @param hostname the host on which the task failed last, which need not be the holder's */
     public record FailingTask(String name, String hostname) {}

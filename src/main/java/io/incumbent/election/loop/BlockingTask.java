@@ -7,28 +7,23 @@ import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.commons.lang3.function.FailableRunnable;
 
 /**
  * Runs a blocking action on another thread, first immediately and then at a fixed interval. A run is skipped if the
- * previous one is still in progress.
+ * previous one is still in progress. A failed action is retried at the next interval.
  */
 public final class BlockingTask implements PeriodicTask {
 
     private static final Log LOG = Log.of(BlockingTask.class);
 
-    /** The action to run periodically. A failed action is retried at the next interval. */
-    @FunctionalInterface
-    public interface Action {
-        void run() throws Exception;
-    }
-
     private final Duration interval;
     private final Executor threads;
-    private final Action action;
+    private final FailableRunnable<Exception> action;
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile Deadline dueAt;
 
-    public BlockingTask(Duration interval, Ticker ticker, Executor threads, Action action) {
+    public BlockingTask(Duration interval, Ticker ticker, Executor threads, FailableRunnable<Exception> action) {
         this.interval = interval;
         this.threads = threads;
         this.action = action;

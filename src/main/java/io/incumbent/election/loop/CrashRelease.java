@@ -9,11 +9,11 @@ import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Releases the lease and the term of crashed processes that used this runtime directory.
@@ -59,7 +59,8 @@ public final class CrashRelease implements PeriodicTask {
     public void run(Role role, long now) {
         var giveUpAt = Deadline.after(
                 timing.ttl().multipliedBy(2), directory.releaseAt().nanos());
-        var nextAttempt = Deadline.after(Durations.max(timing.renewInterval().dividedBy(3), MIN_RETRY_INTERVAL), now);
+        var nextAttempt =
+                Deadline.after(ComparableUtils.max(timing.renewInterval().dividedBy(3), MIN_RETRY_INTERVAL), now);
         retryAt = giveUpAt.hasPassed(now) ? never : nextAttempt;
         var instances = directory.crashedInstances();
         stores.execute(CallKind.TERM, () -> stores.terms().releaseCrashed(instances), () -> releaseLease(instances));

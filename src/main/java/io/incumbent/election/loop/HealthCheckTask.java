@@ -7,11 +7,11 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.work.WorkMachine;
 import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /** Starts the health checks, one at a time. The <em>spacing</em> is the time between the starts of two checks. */
 public final class HealthCheckTask implements PeriodicTask {
@@ -53,7 +53,7 @@ public final class HealthCheckTask implements PeriodicTask {
             // The end of the check, or the start of the program, wakes the election loop.
             return Deadline.after(Deadline.MAX_DELAY, ticker.nanos());
         }
-        return Deadline.after(Durations.max(normalSpacing(current), minSpacing(current)), lastStart);
+        return Deadline.after(ComparableUtils.max(normalSpacing(current), minSpacing(current)), lastStart);
     }
 
     /**

@@ -6,10 +6,10 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Writes the instance heartbeat, which shows that this instance is alive and whether it is eligible as a successor. The
@@ -54,7 +54,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
     private Duration nextDelay(long version) {
         if (writtenVersion == version) {
             // Retry a failed write early, because the status reports PostgreSQL as unreachable until one succeeds.
-            return lastWriteFailed ? Durations.min(timing.renewInterval(), interval) : interval;
+            return lastWriteFailed ? ComparableUtils.min(timing.renewInterval(), interval) : interval;
         }
         // A change has not been stored. Retry it once per renew interval, unless this is its first attempt.
         return attemptedVersion == version ? timing.renewInterval() : MIN_INTERVAL;

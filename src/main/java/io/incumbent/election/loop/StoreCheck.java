@@ -9,11 +9,11 @@ import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.election.store.StoreCalls.Target;
 import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Tests whether a standby could use a store to take over. A standby's bids do not show that: they reuse open
@@ -48,7 +48,7 @@ public final class StoreCheck implements PeriodicTask {
         this.attempt = attempt;
         this.timing = timing;
         this.eligibility = eligibility;
-        this.interval = Durations.min(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL);
+        this.interval = ComparableUtils.min(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL);
         // The offset keeps this check from logging in at the same time as the split-brain check.
         this.dueAt = Deadline.after(interval.dividedBy(2), now);
     }

@@ -21,6 +21,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.apache.commons.lang3.function.FailableConsumer;
 
 /**
  * Runs the election's calls to PostgreSQL on its own connections, with retries and metrics.
@@ -109,9 +110,9 @@ public final class ElectionConnections implements PoolStates {
     }
 
     /** Like {@link #runWithRetry}, but records each attempt in the metrics. */
-    void updateWithRetry(Operation operation, Update update) {
+    void updateWithRetry(Operation operation, FailableConsumer<Connection, SQLException> update) {
         var call = pooled(connection -> {
-            update.run(connection);
+            update.accept(connection);
             return true;
         });
         retry(metered(operation, call));
@@ -159,11 +160,6 @@ public final class ElectionConnections implements PoolStates {
         LeadershipStoreException(Throwable cause) {
             super(cause);
         }
-    }
-
-    @FunctionalInterface
-    interface Update {
-        void run(Connection connection) throws SQLException;
     }
 
     /** Configures the sessions of the election's connection pool, so that the server also enforces the call timeout. */

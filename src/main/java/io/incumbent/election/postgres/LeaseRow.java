@@ -7,11 +7,11 @@ import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.platform.database.sql.Sql;
-import io.incumbent.platform.time.Durations;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * A group's row in the {@code leadership_lease} table together with its current term, as returned by one statement.
@@ -111,8 +111,8 @@ record LeaseRow(
      */
     private LeaseResponse rejection(Grant grant, Optional<Grant> blockingTerm) {
         var holder = grant.holder();
-        var remaining =
-                Durations.max(grant.remaining(), blockingTerm.orElse(grant).remaining());
+        var remaining = ComparableUtils.max(
+                grant.remaining(), blockingTerm.orElse(grant).remaining());
         var highestTerm = holder.term().isGreaterThan(storedTerm) ? holder.term() : storedTerm;
         return new LeaseResponse.Rejected(holder, highestTerm, remaining, holder.bid() + " " + grant.expiry());
     }

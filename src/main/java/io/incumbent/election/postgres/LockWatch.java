@@ -16,12 +16,12 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Runs the {@link LockInspector} while this instance has the {@link WatchDuty}. A transaction of a lost host keeps its
@@ -66,7 +66,7 @@ public final class LockWatch {
         this.ticker = ticker;
         this.interval = interval(timing, fence.limit());
         this.lead = writeLimit(timing, fence.limit()).plus(Timing.TAKEOVER_ALLOWANCE);
-        this.retryDelay = Durations.max(timing.callTimeout(), LockInspector.SHORT_INTERVAL);
+        this.retryDelay = ComparableUtils.max(timing.callTimeout(), LockInspector.SHORT_INTERVAL);
         var limits = StallLimits.forInstance(
                 fence.limit(), writeLimit(timing, fence.limit()), LockTimeouts.stallLimit(schema, timing.trust()));
         this.inspector = new LockInspector(identity.group(), limits, ticker);
@@ -76,12 +76,12 @@ public final class LockWatch {
     /** Returns the time between inspections: the renew interval, or less if the fence limit leaves less time. */
     static Duration interval(Timing timing, Duration fenceLimit) {
         var spare = timeBudget(timing).minus(fenceLimit);
-        return Durations.max(Durations.min(spare, timing.renewInterval()), LockInspector.SHORT_INTERVAL);
+        return ComparableUtils.max(ComparableUtils.min(spare, timing.renewInterval()), LockInspector.SHORT_INTERVAL);
     }
 
     /** Returns how long an unfenced write may stall: the rest of the budget, but at least the fence limit. */
     static Duration writeLimit(Timing timing, Duration fenceLimit) {
-        return Durations.max(timeBudget(timing).minus(interval(timing, fenceLimit)), fenceLimit);
+        return ComparableUtils.max(timeBudget(timing).minus(interval(timing, fenceLimit)), fenceLimit);
     }
 
     /** In the worst case, a host is lost just before a renewal, when one renew interval of its TTL has passed. */

@@ -2,10 +2,10 @@ package io.incumbent.election.protocol;
 
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Computes how long an instance may act as the leader, and the other deadlines of the election. Deadlines have jitter
@@ -49,7 +49,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
 
     /** Returns the timeout for a call, capped at the time remaining until the {@code trust} deadline. */
     Duration callTimeout(Deadline trust, long now) {
-        return Durations.min(trust.remaining(now), timing.callTimeout());
+        return ComparableUtils.min(trust.remaining(now), timing.callTimeout());
     }
 
     /** Returns the deadline for the response to a request that a candidate sends now. */
@@ -75,7 +75,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
      * intervals before the expiry, and is skipped if less time than that remains.
      */
     Deadline nextBid(Duration leaseRemaining, long now) {
-        var remaining = Durations.min(leaseRemaining, Deadline.MAX_DELAY).plus(Timing.LEASE_RESOLUTION);
+        var remaining = ComparableUtils.min(leaseRemaining, Deadline.MAX_DELAY).plus(Timing.LEASE_RESOLUTION);
         var expiry = afterExpiry(remaining, now);
         var pollAt = nextRenewal(now);
         var timeLeftToPoll = remaining.minus(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2));

@@ -1,11 +1,11 @@
 package io.incumbent.election.protocol;
 
 import io.incumbent.platform.time.Backoff;
-import io.incumbent.platform.time.Durations;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * The timing parameters of an election. The constructor rejects combinations that cannot work.
@@ -159,7 +159,7 @@ public record Timing(
     public boolean allowsPeriodicAcknowledgments() {
         var wait = REPLICA_ACKNOWLEDGMENT_INTERVAL.plus(CONSENT_POLL_INTERVAL);
         // The first request follows a term renewal that timed out. Each later one follows the previous request's wait.
-        var beforeRequest = Durations.max(renewInterval.plus(callTimeout), wait);
+        var beforeRequest = ComparableUtils.max(renewInterval.plus(callTimeout), wait);
         return beforeRequest.plus(wait).compareTo(untilStopSignal(trust())) < 0;
     }
 
@@ -174,7 +174,7 @@ public record Timing(
     }
 
     private static Duration consentInterval(Duration renewInterval) {
-        return Durations.max(renewInterval.dividedBy(2), CONSENT_POLL_INTERVAL.multipliedBy(2));
+        return ComparableUtils.max(renewInterval.dividedBy(2), CONSENT_POLL_INTERVAL.multipliedBy(2));
     }
 
     /**
@@ -191,7 +191,7 @@ public record Timing(
                 .plus(request.ttl())
                 .plus(TAKEOVER_ALLOWANCE);
         var latestVeto = request.ttl().multipliedBy(3).minus(untilFirstTest).minus(untilTakeover);
-        return Durations.max(latestVeto, interval.multipliedBy(2));
+        return ComparableUtils.max(latestVeto, interval.multipliedBy(2));
     }
 
     /** Returns the leadership validity period, which starts when the claim or renewal request is sent. */
@@ -204,7 +204,7 @@ public record Timing(
      * the leadership validity period expires.
      */
     Duration retryInterval() {
-        return Durations.max(renewInterval.dividedBy(3), MIN_REQUEST_INTERVAL.multipliedBy(2));
+        return ComparableUtils.max(renewInterval.dividedBy(3), MIN_REQUEST_INTERVAL.multipliedBy(2));
     }
 
     /**
@@ -212,8 +212,8 @@ public record Timing(
      * term, because each such candidacy has claimed a term and so added a row to the history.
      */
     Duration candidacyBackoff(int failedVerifications) {
-        var initial = Durations.max(retryInterval(), MIN_CANDIDACY_BACKOFF);
-        return Backoff.doubled(initial, failedVerifications, Durations.max(initial, ttl));
+        var initial = ComparableUtils.max(retryInterval(), MIN_CANDIDACY_BACKOFF);
+        return Backoff.doubled(initial, failedVerifications, ComparableUtils.max(initial, ttl));
     }
 
     /**
@@ -223,7 +223,7 @@ public record Timing(
      */
     public boolean isRenewalOverdue(Duration leaseRemaining) {
         var remainingAfterTwoMisses = ttl.minus(renewInterval.multipliedBy(2));
-        return leaseRemaining.compareTo(Durations.max(remainingAfterTwoMisses, renewInterval)) < 0;
+        return leaseRemaining.compareTo(ComparableUtils.max(remainingAfterTwoMisses, renewInterval)) < 0;
     }
 
     /**
@@ -235,8 +235,8 @@ public record Timing(
      *     recovery later
      */
     public Duration resumeWindow(boolean outranked) {
-        var window = Durations.min(callTimeout.plus(retryInterval().multipliedBy(2)), ttl.dividedBy(2));
-        return outranked ? Durations.min(window.plus(reservation()), ttl.minus(renewInterval)) : window;
+        var window = ComparableUtils.min(callTimeout.plus(retryInterval().multipliedBy(2)), ttl.dividedBy(2));
+        return outranked ? ComparableUtils.min(window.plus(reservation()), ttl.minus(renewInterval)) : window;
     }
 
     /** Returns the longest time without a leader after a crash, provided that both stores are available. */
@@ -249,7 +249,7 @@ public record Timing(
      * group has no leader for this period.
      */
     public Duration reservation() {
-        return Durations.min(RESERVATION, ttl);
+        return ComparableUtils.min(RESERVATION, ttl);
     }
 
     private static void requirePositive(String key, Duration value) {

@@ -8,7 +8,6 @@ import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.election.redis.client.RedisFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.vertx.mutiny.redis.client.Command;
 import io.vertx.mutiny.redis.client.Redis;
@@ -17,6 +16,7 @@ import io.vertx.mutiny.redis.client.Request;
 import io.vertx.mutiny.redis.client.Response;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Subscribes to the group's Redis channel. If the subscription ends, this class resubscribes within a second and then
@@ -64,7 +64,7 @@ public final class RedisSubscription implements NotificationSubscription {
     @Override
     public void run(Role role, long now) {
         var interval = timing.renewInterval().dividedBy(3);
-        dueAt = Deadline.after(Durations.min(interval, MAX_RETRY_INTERVAL), now);
+        dueAt = Deadline.after(ComparableUtils.min(interval, MAX_RETRY_INTERVAL), now);
         if (connectingOrOpen.compareAndSet(false, true)) {
             try {
                 redis.connect()

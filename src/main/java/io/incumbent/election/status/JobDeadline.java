@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Computes when a job becomes overdue.
@@ -64,7 +65,7 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
             return due;
         }
         var limit = run.timeout().map(run.startedAt()::plus).orElse(limitWithoutTimeout);
-        return limit.isAfter(due) ? limit : due;
+        return ComparableUtils.max(limit, due);
     }
 
     /** Without a schedule or a timeout, a job is overdue once its current run has caused several skipped runs. */

@@ -10,12 +10,12 @@ import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.election.store.StoreError;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /** Determines the leader and the role of every instance. */
 public final class Roles {
@@ -78,7 +78,7 @@ public final class Roles {
     /** Returns when a term expires, capped at one TTL after its renewal. Only a wrong clock causes a later expiry. */
     static Instant expiry(TermRow term) {
         var latestPossible = term.ttl().map(term.renewedAt()::plus).orElse(term.expiresAt());
-        return latestPossible.isBefore(term.expiresAt()) ? latestPossible : term.expiresAt();
+        return ComparableUtils.min(latestPossible, term.expiresAt());
     }
 
     /** Returns how long after a renewal the next one is overdue. */
@@ -190,7 +190,7 @@ public final class Roles {
 
     /** A heartbeat that is far in the future, because the database clock was set back, also counts as overdue. */
     private boolean heartbeatIsOverdue(InstanceRow row) {
-        var limit = Durations.min(row.ttl().orElse(row.staleAfter()), row.staleAfter());
+        var limit = ComparableUtils.min(row.ttl().orElse(row.staleAfter()), row.staleAfter());
         return heartbeatAge(row).abs().compareTo(limit) > 0;
     }
 

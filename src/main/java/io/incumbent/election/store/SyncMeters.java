@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
+import org.apache.commons.lang3.function.FailableSupplier;
 
 /**
  * Counts and times the election's calls to Redis and PostgreSQL, which the metrics call <em>syncs</em>. A call that the
@@ -48,13 +49,6 @@ public class SyncMeters {
         POSTGRES
     }
 
-    /** A call to a store. It throws an exception if the store does not respond. */
-    @FunctionalInterface
-    public interface Call<T, E extends Exception> {
-
-        T run() throws E;
-    }
-
     /** The number of most recent calls from which the failure ratio and the mean duration are computed. */
     private static final int RECENT_WINDOW_SIZE = 100;
 
@@ -82,14 +76,14 @@ public class SyncMeters {
         claimLockTimeouts = registry.counter("incumbent.fence.claim.waits");
     }
 
-    public <T, E extends Exception> T measure(Store store, Operation operation, Call<T, E> call) throws E {
+    public <T, E extends Exception> T measure(Store store, Operation operation, FailableSupplier<T, E> call) throws E {
         var storeMeters = store == Store.REDIS ? redis : postgres;
         var meters = Objects.requireNonNull(storeMeters.byOperation.get(operation));
         meters.attempts.increment();
         long startNanos = ticker.nanos();
         boolean responded = false;
         try {
-            T result = call.run();
+            T result = call.get();
             responded = true;
             storeMeters.lastSuccessMillis = System.currentTimeMillis();
             if (store == Store.POSTGRES && (operation == Operation.RENEWAL || operation == Operation.HEARTBEAT)) {

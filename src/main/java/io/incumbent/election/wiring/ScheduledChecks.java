@@ -12,6 +12,7 @@ import io.quarkus.scheduler.ScheduledExecution;
 import jakarta.inject.Singleton;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.commons.lang3.function.FailableRunnable;
 
 /** Runs each check when this instance has joined the election, and then once a minute until it stops. */
 @Singleton
@@ -46,7 +47,7 @@ final class ScheduledChecks {
     }
 
     /** Runs a check on a new virtual thread, because Quarkus would wait for one of its worker threads at shutdown. */
-    private static CompletionStage<Void> runAsync(String name, Check check) {
+    private static CompletionStage<Void> runAsync(String name, FailableRunnable<Exception> check) {
         Runnable task = () -> {
             try {
                 check.run();
@@ -56,11 +57,6 @@ final class ScheduledChecks {
             }
         };
         return CompletableFuture.runAsync(task, Thread::startVirtualThread);
-    }
-
-    @FunctionalInterface
-    private interface Check {
-        void run() throws Exception;
     }
 
     /** Skips the checks after this instance has left the election, because the stores may already be closed. */

@@ -1,12 +1,12 @@
 package io.incumbent.election.wiring;
 
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.platform.time.Durations;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Derives the renew interval, the margin and the call timeout from the TTL if their defaults do not fit. A setting that
@@ -95,7 +95,7 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
             limit = Math.min(limit, share);
         }
         var interval = Duration.ofMillis(Math.max(limit, MIN_DERIVED_MILLIS));
-        return isTimeoutFixed ? Durations.max(config.callTimeout(), interval) : interval;
+        return isTimeoutFixed ? ComparableUtils.max(config.callTimeout(), interval) : interval;
     }
 
     /** Keeps as much of the default as possible, because a login to a busy server must fit into the call timeout. */

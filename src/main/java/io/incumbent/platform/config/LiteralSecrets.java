@@ -2,11 +2,11 @@ package io.incumbent.platform.config;
 
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
-import io.smallrye.config.ConfigSourceInterceptorFactory;
 import io.smallrye.config.ConfigValue;
-import java.util.OptionalInt;
+import jakarta.annotation.Priority;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +14,11 @@ import org.jspecify.annotations.Nullable;
  * a trailing line break as part of the value.
  *
  * <p>Addresses are covered too, because they may contain a password. Expressions that can be resolved still work in
- * any address, and in secrets from configuration files. This class is registered in {@code META-INF/services}.
+ * any address, and in secrets from configuration files. In free text, only <code>${</code> is special. This
+ * class is registered in {@code META-INF/services}.
  */
-public final class LiteralSecrets implements ConfigSourceInterceptorFactory {
-
-    /** Runs after the profile interceptor (3200) and before the expression interceptor (3300). */
-    private static final int PRIORITY = 3250;
+@Priority(3250) // Runs after the profile interceptor (3200) and before the expression interceptor (3300).
+public final class LiteralSecrets implements ConfigSourceInterceptor {
 
     private static final Pattern SPECIAL_CHARACTER = Pattern.compile("[$\\\\]|\\n\\z");
 
@@ -49,16 +48,7 @@ public final class LiteralSecrets implements ConfigSourceInterceptorFactory {
     private static final Pattern LITERAL_BACKSLASH = Pattern.compile("\\\\(?!,)");
 
     @Override
-    public ConfigSourceInterceptor getInterceptor(ConfigSourceInterceptorContext context) {
-        return LiteralSecrets::getLiteralValue;
-    }
-
-    @Override
-    public OptionalInt getPriority() {
-        return OptionalInt.of(PRIORITY);
-    }
-
-    private static @Nullable ConfigValue getLiteralValue(ConfigSourceInterceptorContext context, String name) {
+    public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
         var value = context.proceed(name);
         if (value == null
                 || value.getValue() == null
@@ -66,11 +56,14 @@ public final class LiteralSecrets implements ConfigSourceInterceptorFactory {
             return value;
         }
         boolean isSecret = SECRET_KEY.matcher(name).matches();
+        if (!isSecret && SettingNames.isFreeText(name)) {
+            return value.withValue(value.getValue().replaceAll("\\$(?!\\{)", "\\\\$0")); // Keeps $$ as it is.
+        }
         if (!isSecret && !ADDRESS_KEY.matcher(name).matches()) {
             return value;
         }
 
-        var text = SecretFile.stripTrailingNewline(value.getValue());
+        var text = StringUtils.chomp(value.getValue());
         var source = String.valueOf(value.getConfigSourceName());
         if (isSecret && LITERAL_SOURCE.matcher(source).matches()) {
             return value.withValue(escapeEverything(name, text));

@@ -5,8 +5,9 @@ import io.incumbent.platform.logging.Log;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.commons.lang3.StringUtils;
 
-/** A secret that is read from its file on every use, so that it can be rotated without a restart. */
+/** A secret without a trailing line break. It is read from its file on every use, so that it can be rotated. */
 public final class SecretFile {
 
     private final Path path;
@@ -18,7 +19,7 @@ public final class SecretFile {
         this.path = Path.of(path);
         this.isPassword = !key.endsWith("username-file");
         try {
-            this.lastValue = stripTrailingNewline(TextFile.read(this.path));
+            this.lastValue = StringUtils.chomp(TextFile.read(this.path));
         } catch (IOException e) {
             throw unusable(key, path, TextFile.describe(e));
         }
@@ -39,7 +40,7 @@ public final class SecretFile {
      */
     public String read() {
         try {
-            var text = stripTrailingNewline(TextFile.read(path));
+            var text = StringUtils.chomp(TextFile.read(path));
             lastValue = text.isEmpty() ? lastValue : text;
         } catch (TextFile.EncodingException e) {
             // The logger is not static, because this class is loaded before logging is configured.
@@ -51,10 +52,5 @@ public final class SecretFile {
             KnownSecrets.add(path.toString(), lastValue);
         }
         return lastValue;
-    }
-
-    /** Removes the trailing line break that an editor or {@code echo} adds. */
-    static String stripTrailingNewline(String text) {
-        return text.replaceFirst("(\\r?\\n|\\r)\\z", "");
     }
 }

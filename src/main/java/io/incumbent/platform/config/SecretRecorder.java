@@ -10,8 +10,6 @@ import java.util.regex.Pattern;
 /** Adds each secret that is read from the configuration to {@link KnownSecrets}. Registered in META-INF/services. */
 public final class SecretRecorder implements ConfigSourceInterceptor {
 
-    private static final long serialVersionUID = 1;
-
     private static final Pattern SECRET_KEY =
             Pattern.compile("(incumbent|quarkus)\\..*(password|secrets?|authorization|tokens?|passphrase)(\\[\\d+])?");
     private static final Pattern URL_KEY = Pattern.compile("(incumbent|quarkus)\\..*(url|hosts)(\\[\\d+])?");

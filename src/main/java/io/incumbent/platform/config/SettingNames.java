@@ -130,7 +130,11 @@ public final class SettingNames {
     /** Returns whether any character can be a meaningful part of the value, including quotes and whitespace. */
     public static boolean isLiteral(String name) {
         boolean isForeign = !toBaseVariable(name).matches("(INCUMBENT|QUARKUS)_.*");
-        return isForeign || isSecret(name) || FREE_TEXT.matcher(baseName(name)).matches();
+        return isForeign || isSecret(name) || isFreeText(name);
+    }
+
+    static boolean isFreeText(String name) {
+        return FREE_TEXT.matcher(baseName(name)).matches();
     }
 
     private static String letters(String name) {

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 @Priority(300) // Replaces the converter of Quarkus (200), which accepts only single-letter units.
 public final class SizeConverter implements Converter<MemorySize> {
 
-    private static final long serialVersionUID = 1;
     private static final String UNITS = "KMGTPE";
     private static final Pattern SIZE =
             Pattern.compile("(?<bytes>\\d+)\\h*B?|(?<number>\\d+(?:\\.\\d+)?)\\h*(?<unit>[" + UNITS + "])I?B?");

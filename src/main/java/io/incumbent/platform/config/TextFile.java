@@ -19,8 +19,6 @@ public final class TextFile {
 
     /** Thrown for a file that is not UTF-8 text. The message names the file. */
     public static final class EncodingException extends FileSystemException {
-        private static final long serialVersionUID = 1;
-
         private EncodingException(Path file) {
             super(file.toString(), null, "not UTF-8 text; save the file as UTF-8");
         }

@@ -1,15 +1,13 @@
 package io.incumbent.platform.kubernetes;
 
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Thrown when a Kubernetes API request fails. A request that got no response may still have taken effect. The message
  * is a single line intended for operators.
  */
 public final class ApiException extends Exception {
-
-    private static final long serialVersionUID = 1L;
 
     private final KubernetesFailure kind;
     private final Duration retryAfter;
@@ -30,6 +28,6 @@ public final class ApiException extends Exception {
 
     /** Returns the caller's own backoff, or the delay that the server requested if that is longer. */
     public Duration retryDelay(Duration backoff) {
-        return Durations.max(retryAfter, backoff);
+        return ComparableUtils.max(retryAfter, backoff);
     }
 }

@@ -11,17 +11,16 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.apache.commons.lang3.exception.ExceptionUtils;
 
 /** Inspects the cause chain of an error, and classifies the network errors that all services have in common. */
 public final class Causes {
 
-    private static final int MAX_DEPTH = 20;
-
     private Causes() {}
 
-    /** Returns the error and its causes, outermost first. The depth is limited because a chain may be circular. */
+    /** Returns the error and its causes, outermost first. A circular chain is listed once. */
     public static Stream<Throwable> of(Throwable error) {
-        return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH);
+        return ExceptionUtils.stream(error);
     }
 
     public static boolean anyMatch(Throwable error, Predicate<Throwable> predicate) {

@@ -51,8 +51,6 @@ final class LogRecordSanitizer {
     /** A copy of a throwable that prints the same stack trace, but with each message on a single line. */
     private static final class SanitizedThrowable extends Throwable {
 
-        private static final long serialVersionUID = 1;
-
         private final String text;
 
         /** @param maxDepth how many levels of causes to copy, since the chain may be circular */

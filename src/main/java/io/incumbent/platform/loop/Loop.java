@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.commons.lang3.function.FailableRunnable;
 
 /** Runs iterations on the calling thread, and logs and counts unexpected errors. */
 public final class Loop {
@@ -32,12 +33,6 @@ public final class Loop {
         NO_IO,
         /** The loop calls a store. If it hangs, the store may be the cause, and a restart would not help. */
         CALLS_STORES
-    }
-
-    /** One iteration. An exception ends only this iteration, unless it is an {@link InterruptedException}. */
-    @FunctionalInterface
-    public interface Iteration {
-        void run() throws Exception;
     }
 
     private final String name;
@@ -75,7 +70,7 @@ public final class Loop {
      * loop continues. If the loop itself fails, the process exits so that it can be restarted. Any leadership that the
      * process held then expires.
      */
-    public void run(Callable<Boolean> condition, Iteration iteration) {
+    public void run(Callable<Boolean> condition, FailableRunnable<Exception> iteration) {
         try {
             while (condition.call()) {
                 try {
@@ -97,7 +92,7 @@ public final class Loop {
     }
 
     /** Runs a single iteration, with the same error handling as {@link #run}. */
-    void runOnce(Iteration iteration) {
+    void runOnce(FailableRunnable<Exception> iteration) {
         var pending = new AtomicBoolean(true);
         run(() -> pending.getAndSet(false), iteration);
     }

@@ -60,8 +60,6 @@ public final class AsyncDnsTransport extends JDKTransport {
     /** Wraps a hostname so that Netty does not resolve it: Netty passes unknown address types on unchanged. */
     private static final class NamedAddress extends SocketAddress {
 
-        private static final long serialVersionUID = 1;
-
         private final InetSocketAddress unresolved;
 
         NamedAddress(InetSocketAddress unresolved) {

@@ -2,6 +2,7 @@ package io.incumbent.platform.time;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Computes exponential backoff with full jitter, so that instances do not all retry at the same time. Each delay is a
@@ -18,7 +19,7 @@ public record Backoff(Duration initial, Duration max, RandomGenerator random) {
         for (int i = 0; i < times && delay.isPositive() && delay.compareTo(max) < 0; i++) {
             delay = delay.multipliedBy(2);
         }
-        return Durations.min(delay, max);
+        return ComparableUtils.min(delay, max);
     }
 
     /** Returns the delay after the given number of failed attempts, starting at 1. */

@@ -2,6 +2,7 @@ package io.incumbent.platform.time;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * A point in time on this process's monotonic clock. The clock has an arbitrary origin and can wrap around, so two
@@ -15,7 +16,7 @@ public record Deadline(long nanos) {
     public static final Duration MAX_DELAY = Duration.ofDays(36_500);
 
     public static Deadline after(Duration delay, long now) {
-        return new Deadline(now + Durations.min(delay, MAX_DELAY).toNanos());
+        return new Deadline(now + ComparableUtils.min(delay, MAX_DELAY).toNanos());
     }
 
     public static boolean isDue(Optional<Deadline> deadline, long now) {

@@ -2,6 +2,7 @@ package io.incumbent.platform.time;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * One occurrence of a cron expression, with its neighbors. It covers the period until shortly before the next
@@ -33,7 +34,7 @@ public record ScheduledTime(Instant previous, Instant at, Instant next) {
 
     /** Returns the time to the nearer neighbor. */
     public Duration shorterGap() {
-        return Durations.min(Duration.between(previous, at), Duration.between(at, next));
+        return ComparableUtils.min(Duration.between(previous, at), Duration.between(at, next));
     }
 
     private static Instant latestUpTo(Instant time, Recurrence.Cron cron) {
@@ -42,6 +43,6 @@ public record ScheduledTime(Instant previous, Instant at, Instant next) {
 
     private static Instant boundary(Instant earlier, Instant later) {
         var lead = Duration.between(earlier, later).dividedBy(LEAD_DIVISOR);
-        return later.minus(Durations.min(Durations.max(lead, MIN_LEAD), MAX_LEAD));
+        return later.minus(ComparableUtils.min(ComparableUtils.max(lead, MIN_LEAD), MAX_LEAD));
     }
 }

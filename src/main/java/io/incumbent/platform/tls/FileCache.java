@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.function.FailableSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +20,11 @@ final class FileCache<T> {
     private static final Log LOG = Log.of(ReloadingTls.class);
 
     private final Supplier<List<Path>> files;
-    private final TlsLoader<T> loader;
+    private final FailableSupplier<T, IOException> loader;
     private List<String> lastFingerprint = List.of();
     private @Nullable T current;
 
-    FileCache(Supplier<List<Path>> files, TlsLoader<T> loader) {
+    FileCache(Supplier<List<Path>> files, FailableSupplier<T, IOException> loader) {
         this.files = files;
         this.loader = loader;
     }
@@ -38,7 +39,7 @@ final class FileCache<T> {
         }
         lastFingerprint = fingerprint;
         try {
-            var loaded = loader.load();
+            var loaded = loader.get();
             if (previous != null) {
                 LOG.info(LogMessage.of("TLS certificate files changed and were reloaded")
                         .with("files", paths));

@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.apache.commons.lang3.function.FailableSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardingKeyManager extends X509ExtendedKeyManager {
 
-    private final TlsLoader<X509ExtendedKeyManager> current;
+    private final FailableSupplier<X509ExtendedKeyManager, IOException> current;
 
     @SuppressWarnings("ThreadLocalUsage") // Each client has its own certificate, and lives as long as the process.
     private final ThreadLocal<X509ExtendedKeyManager> chosen;
 
-    ForwardingKeyManager(X509ExtendedKeyManager initial, TlsLoader<X509ExtendedKeyManager> current) {
+    ForwardingKeyManager(
+            X509ExtendedKeyManager initial, FailableSupplier<X509ExtendedKeyManager, IOException> current) {
         this.current = current;
         this.chosen = ThreadLocal.withInitial(() -> initial);
     }
@@ -65,7 +67,7 @@ final class ForwardingKeyManager extends X509ExtendedKeyManager {
 
     private X509ExtendedKeyManager choose() {
         try {
-            var manager = current.load();
+            var manager = current.get();
             chosen.set(manager);
             return manager;
         } catch (IOException e) {

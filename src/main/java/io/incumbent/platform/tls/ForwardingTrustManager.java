@@ -6,13 +6,14 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.commons.lang3.function.FailableSupplier;
 
 /** Forwards each check to the trust manager that is current at that time. */
 class ForwardingTrustManager extends X509ExtendedTrustManager {
 
-    private final TlsLoader<X509ExtendedTrustManager> current;
+    private final FailableSupplier<X509ExtendedTrustManager, IOException> current;
 
-    ForwardingTrustManager(TlsLoader<X509ExtendedTrustManager> current) {
+    ForwardingTrustManager(FailableSupplier<X509ExtendedTrustManager, IOException> current) {
         this.current = current;
     }
 
@@ -61,7 +62,7 @@ class ForwardingTrustManager extends X509ExtendedTrustManager {
 
     private X509ExtendedTrustManager delegate() throws CertificateException {
         try {
-            return current.load();
+            return current.get();
         } catch (IOException e) {
             throw new CertificateException(e.getMessage(), e);
         }

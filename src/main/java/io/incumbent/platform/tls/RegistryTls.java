@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
+import org.apache.commons.lang3.function.FailableSupplier;
 
 /**
  * Makes a client pick up changes to the certificate and key files of a {@code quarkus.tls.*} configuration. Quarkus can
@@ -99,7 +100,7 @@ public record RegistryTls(VertxCertificateHolder configuration, Vertx vertx) {
      * Forwards to the current trust manager. As in Quarkus, this class implements only the basic interface, which makes
      * the JDK verify the host name itself.
      */
-    private record CurrentTrust(TlsLoader<X509TrustManager> current) implements X509TrustManager {
+    private record CurrentTrust(FailableSupplier<X509TrustManager, IOException> current) implements X509TrustManager {
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
@@ -118,7 +119,7 @@ public record RegistryTls(VertxCertificateHolder configuration, Vertx vertx) {
 
         private X509TrustManager delegate() {
             try {
-                return current.load();
+                return current.get();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

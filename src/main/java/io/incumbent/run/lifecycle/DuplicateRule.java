@@ -1,6 +1,5 @@
 package io.incumbent.run.lifecycle;
 
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.platform.time.ScheduledTime;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Decides which invocations of a job belong to the same run.
@@ -140,19 +140,19 @@ public sealed interface DuplicateRule {
 
         @Override
         public Duration window() {
-            return Durations.min(DEFAULT_WINDOW, length.dividedBy(2));
+            return ComparableUtils.min(DEFAULT_WINDOW, length.dividedBy(2));
         }
 
         @Override
         public Instant allRunsSince(InvocationTime time) {
-            return time.earliest().minus(Durations.min(length.dividedBy(2), MAX_DISTANCE));
+            return time.earliest().minus(ComparableUtils.min(length.dividedBy(2), MAX_DISTANCE));
         }
 
         @Override
         public Optional<RecordedRun> findBeyondWindow(JobInvocation invocation, List<RecordedRun> runs) {
             boolean knownHost =
                     invocation.lastRunOfHost().isPresent() || runs.stream().anyMatch(invocation::isOnHostOf);
-            var limit = Durations.min(length.dividedBy(2), knownHost ? MAX_DISTANCE : MAX_DISTANCE_OF_NEW_HOST);
+            var limit = ComparableUtils.min(length.dividedBy(2), knownHost ? MAX_DISTANCE : MAX_DISTANCE_OF_NEW_HOST);
             var candidates = neighbors(invocation.time(), runs)
                     .filter(run -> invocation.time().maxDistance(run.invoked()).compareTo(limit) <= 0)
                     .toList();
@@ -204,7 +204,8 @@ public sealed interface DuplicateRule {
                 return false;
             }
             var scheduled = scheduledTime(time);
-            var spread = Durations.max(USUAL_SPREAD, scheduled.shorterGap().dividedBy(10));
+            var spread =
+                    ComparableUtils.max(USUAL_SPREAD, scheduled.shorterGap().dividedBy(10));
             boolean runWasEarly = run.invoked().latest().isBefore(scheduled.at().minus(window()));
             return runWasEarly || time.maxDistance(run.invoked()).compareTo(spread) > 0;
         }

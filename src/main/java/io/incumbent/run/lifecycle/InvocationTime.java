@@ -1,9 +1,9 @@
 package io.incumbent.run.lifecycle;
 
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.ScheduledTime;
 import java.time.Duration;
 import java.time.Instant;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * The earliest and the latest time, on the database's clock, at which an {@code incumbent run} process can have
@@ -30,7 +30,7 @@ public record InvocationTime(Instant earliest, Instant latest) {
 
     /** Returns the longest time that can lie between the two invocations. */
     Duration maxDistance(InvocationTime other) {
-        return Durations.max(Duration.between(earliest, other.latest), Duration.between(other.earliest, latest));
+        return ComparableUtils.max(Duration.between(earliest, other.latest), Duration.between(other.earliest, latest));
     }
 
     /** Returns whether the invocation certainly belongs to the scheduled time. */

@@ -2,9 +2,9 @@ package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /** The phases that only a {@code --once} job has. A job passes through each of them at most once, in this order. */
 public sealed interface JobPhase extends ProgramState.Phase {
@@ -100,7 +100,7 @@ public sealed interface JobPhase extends ProgramState.Phase {
             var elapsed = lastSeenWaitingAt
                     .map(since -> Duration.ofNanos(now - since))
                     .orElse(Duration.ZERO);
-            var waited = Durations.min(elapsed, MAX_EXTENSION_PER_EVENT);
+            var waited = ComparableUtils.min(elapsed, MAX_EXTENSION_PER_EVENT);
             return new StartDeadline(
                     new Deadline(at.nanos() + waited.toNanos()),
                     extension.plus(waited),

@@ -1,8 +1,8 @@
 package io.incumbent.run.lifecycle;
 
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * The options and time limits that govern the program's lifecycle.
@@ -53,7 +53,7 @@ public record ProgramPolicy(
 
     /** Returns how long {@code --once} waits by default for its job to start. This covers a failover after a crash. */
     Duration defaultStartDeadline() {
-        return Durations.max(worstCaseFailover.plus(JOIN_ALLOWANCE), MIN_START_DEADLINE);
+        return ComparableUtils.max(worstCaseFailover.plus(JOIN_ALLOWANCE), MIN_START_DEADLINE);
     }
 
     /** Unless leadership is renewed, the program receives SIGTERM when a quarter of the validity period remains. */

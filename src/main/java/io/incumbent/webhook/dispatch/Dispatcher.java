@@ -4,7 +4,6 @@ import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler.Capacity;
@@ -18,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Decides when to claim signals for one target, up to the handler's free capacity. The decision performs no I/O, so it
@@ -213,7 +213,7 @@ final class Dispatcher {
         if (!mayClaim()) {
             inProgress.requeueUnsent();
             inProgress.orderedCompletions().reportWithoutClaim();
-            return Durations.min(LEADERSHIP_POLL_INTERVAL, untilExtension);
+            return ComparableUtils.min(LEADERSHIP_POLL_INTERVAL, untilExtension);
         }
 
         schedule.planClaims(this::freeCapacity, now).forEach(claimRunner::start);
@@ -223,12 +223,12 @@ final class Dispatcher {
             inProgress.orderedCompletions().reportWithoutClaim();
         }
         var capacity = freeCapacity();
-        var delay = Durations.min(timeUntilClaim(capacity, now), untilExtension);
+        var delay = ComparableUtils.min(timeUntilClaim(capacity, now), untilExtension);
         if (!capacity.probing()) {
             return delay;
         }
         startSourceProbes(now);
-        return Durations.min(delay, sourceProbes.timeUntilDue(now).orElse(delay));
+        return ComparableUtils.min(delay, sourceProbes.timeUntilDue(now).orElse(delay));
     }
 
     private void startSourceProbes(long now) {
@@ -258,6 +258,6 @@ final class Dispatcher {
         if (capacity.total() <= 0 || schedule.activeClaims() != 0) {
             return maxWait; // Freed capacity and the end of a claim call are both reported as events.
         }
-        return Durations.min(schedule.timeUntilNextClaim(capacity, now), maxWait);
+        return ComparableUtils.min(schedule.timeUntilNextClaim(capacity, now), maxWait);
     }
 }

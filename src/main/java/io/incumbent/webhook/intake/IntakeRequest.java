@@ -20,10 +20,6 @@ import java.util.function.Supplier;
 public record IntakeRequest(
         Head head, SignalBody body, SenderConnection sender, CompletableFuture<Boolean> successSent) {
 
-    public IntakeRequest(Head head, SignalBody body) {
-        this(head, body, SenderConnection.ALWAYS_OPEN, new CompletableFuture<>());
-    }
-
     /**
      * The part of a request that is available before its body has arrived.
      *
@@ -42,15 +38,6 @@ public record IntakeRequest(
             Optional<String> contentType,
             Supplier<List<Map.Entry<String, String>>> allHeaders,
             AtomicBoolean authenticated) {
-
-        public Head(
-                List<String> sourceNames,
-                Function<String, List<String>> headers,
-                Function<String, List<String>> query,
-                Optional<String> contentType,
-                Supplier<List<Map.Entry<String, String>>> allHeaders) {
-            this(sourceNames, /* namedInPath= */ false, headers, query, contentType, allHeaders, new AtomicBoolean());
-        }
 
         /** Returns a lookup for the headers and query parameters of the request. */
         public RequestValues values() {

@@ -14,7 +14,4 @@ import java.util.function.Supplier;
  * @param afterNextRead runs a task once the server has read from the connection again. Only then does {@code open}
  *     show whether the sender had already disconnected when its request was read.
  */
-public record SenderConnection(Supplier<Duration> unreadFor, BooleanSupplier open, Executor afterNextRead) {
-
-    static final SenderConnection ALWAYS_OPEN = new SenderConnection(() -> Duration.ZERO, () -> true, Runnable::run);
-}
+public record SenderConnection(Supplier<Duration> unreadFor, BooleanSupplier open, Executor afterNextRead) {}

@@ -9,12 +9,12 @@ import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.RetentionJob;
 import io.incumbent.platform.loop.StopCheck;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.intake.SignalsConfig;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Deletes the records of requests without an idempotency key after {@code incumbent.signals.retention}, including the
@@ -40,7 +40,7 @@ final class RequestRetention implements RetentionJob {
     RequestRetention(Leadership leadership, InstanceIdentity identity, SignalsConfig config) {
         this.leadership = leadership;
         this.group = identity.group();
-        this.retention = Durations.max(config.retention(), MIN_RETENTION);
+        this.retention = ComparableUtils.max(config.retention(), MIN_RETENTION);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.RetentionJob;
 import io.incumbent.platform.loop.StopCheck;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.signal.SignalIds;
 import jakarta.inject.Singleton;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Deletes completed signals after {@code incumbent.signals.retention}, and dead-lettered signals after
@@ -68,7 +68,7 @@ final class Retention implements RetentionJob {
 
     @Override
     public Duration shortestRetention() {
-        return Durations.min(config.retention(), config.deadRetention().orElse(config.retention()));
+        return ComparableUtils.min(config.retention(), config.deadRetention().orElse(config.retention()));
     }
 
     @Override
@@ -99,7 +99,7 @@ final class Retention implements RetentionJob {
                 break; // The next sweep retries.
             }
             var batchTime = Duration.ofNanos(System.nanoTime() - startedAt);
-            if (afterId.isPresent() && stopCheck.awaitStop(Durations.max(MIN_SLEEP, batchTime))) {
+            if (afterId.isPresent() && stopCheck.awaitStop(ComparableUtils.max(MIN_SLEEP, batchTime))) {
                 break;
             }
         }

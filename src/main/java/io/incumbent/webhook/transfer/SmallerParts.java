@@ -5,15 +5,10 @@ import io.incumbent.platform.time.Ticker;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.apache.commons.lang3.function.FailableConsumer;
 
 /** Writes a batch of small items, which needs no {@link TransferSize} because it is rarely too large for the link. */
 public final class SmallerParts {
-
-    /** A write that is safe to repeat, even if it has committed. */
-    @FunctionalInterface
-    public interface Write<T> {
-        void run(List<T> part) throws SQLException;
-    }
 
     private SmallerParts() {}
 
@@ -22,14 +17,19 @@ public final class SmallerParts {
         return Math.max(1, count / TransferSize.STEP);
     }
 
-    /** Writes all items at once, or in smaller parts if that runs out of time. Stops at any other failure. */
-    public static <T> void write(List<T> items, Ticker ticker, Write<T> write) throws SQLException {
+    /**
+     * Writes all items at once, or in smaller parts if that runs out of time. Stops at any other failure.
+     *
+     * @param write a write that is safe to repeat, even if it has committed
+     */
+    public static <T> void write(List<T> items, Ticker ticker, FailableConsumer<List<T>, SQLException> write)
+            throws SQLException {
         int partSize = items.size();
         for (int from = 0; from < items.size(); ) {
             var part = items.subList(from, Math.min(items.size(), from + partSize));
             long start = ticker.nanos();
             try {
-                write.run(part);
+                write.accept(part);
                 from += part.size();
             } catch (SQLException e) {
                 var error = TransferTimeoutException.classify(e, Duration.ofNanos(ticker.nanos() - start));

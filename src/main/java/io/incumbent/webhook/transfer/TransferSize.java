@@ -1,8 +1,8 @@
 package io.incumbent.webhook.transfer;
 
 import io.incumbent.platform.database.locks.BodyTransfer;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Estimates how many bytes one direction of the link carries well within the time limit of a fenced transaction. The
@@ -51,7 +51,7 @@ public final class TransferSize {
     }
 
     private static Duration target(Duration fenceLimit) {
-        return Durations.min(fenceLimit.dividedBy(2), MAX_TARGET);
+        return ComparableUtils.min(fenceLimit.dividedBy(2), MAX_TARGET);
     }
 
     public int bytes() {

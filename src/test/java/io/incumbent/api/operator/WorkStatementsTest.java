@@ -22,6 +22,7 @@ import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -76,7 +77,8 @@ class WorkStatementsTest {
         var work = queries.work();
 
         assertThat(work.holder())
-                .contains(new WorkSnapshot.Holder(3, Duration.ofSeconds(5), Optional.of("stopping"), Optional.empty()));
+                .contains(new WorkSnapshot.Holder(
+                        3, Duration.ofSeconds(5), Optional.of("stopping"), Optional.empty(), List.of()));
         assertThat(work.stableAt()).contains(Instant.EPOCH);
         assertThat(work.failures())
                 .extracting(Failure::hostname, Failure::cause, Failure::exitCode, Failure::quick)

@@ -15,7 +15,7 @@ import io.incumbent.election.redis.client.RedisConfig;
 import io.incumbent.election.redis.client.RedisErrorMessage;
 import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.platform.logging.LogFilter;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.EnvConfigSource;
@@ -112,7 +112,7 @@ class PasswordRedactionTest {
         var redisError = new RedisErrorMessage(redis)
                 .explain(new UnknownHostException(address.socketAddress() + " rejected '" + address.password() + "'"))
                 .text();
-        var databaseError = new DatabaseErrorMessage(config.getConfigMapping(DatabaseConfig.class))
+        var databaseError = DatabaseErrorMessages.of(config.getConfigMapping(DatabaseConfig.class))
                 .explain(new SQLException("connection refused", "08001"))
                 .text();
         var libraryError = "cannot use " + config.getConfigValue(key).getValue();

@@ -21,7 +21,7 @@ import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.platform.database.driver.LoginDriver;
 import io.incumbent.platform.database.driver.TlsPostgres;
 import io.incumbent.platform.database.schema.SchemaConfig;
@@ -473,7 +473,7 @@ class PostgresChecksTest {
         var user = login.getProperty("user");
         FreshConnections connections = () -> new LoginDriver().connect(url, login);
         var schema = TestConfig.of(SchemaConfig.class, settings);
-        var errors = new DatabaseErrorMessage(
+        var errors = DatabaseErrorMessages.of(
                 TestConfig.of(DatabaseConfig.class, Map.of("incumbent.database.username", user)));
         var identity = new InstanceIdentity("orders", "check", "host", "0.1.0");
         var timing = ElectionSettings.timing(TestConfig.of(

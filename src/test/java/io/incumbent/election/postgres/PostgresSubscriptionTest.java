@@ -25,7 +25,7 @@ import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ChannelListener;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -127,7 +127,7 @@ class PostgresSubscriptionTest {
             }
             return PostgresServer.connect(database.url + "?ApplicationName=listener");
         };
-        var errors = new DatabaseErrorMessage(TestConfig.of(DatabaseConfig.class, SETTINGS));
+        var errors = DatabaseErrorMessages.of(TestConfig.of(DatabaseConfig.class, SETTINGS));
         var calls = new TimeLimitedCalls(
                 Runnable::run, LeaseStoreType.POSTGRESQL, errors, errors, TIMEOUT, InstantSource.system());
         return new PostgresSubscription(

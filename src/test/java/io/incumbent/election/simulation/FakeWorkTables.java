@@ -162,7 +162,8 @@ final class FakeWorkTables {
                         row.term(),
                         Duration.ZERO,
                         Optional.ofNullable(states.get(row.instance())).map(WorkState::key),
-                        startOf(row.instance()))),
+                        startOf(row.instance()),
+                        List.of())),
                 stableAt.map(toInstant::apply),
                 failures.stream()
                         .sorted(Comparator.comparing(this::age))

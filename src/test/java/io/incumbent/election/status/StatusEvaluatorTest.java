@@ -262,7 +262,7 @@ class StatusEvaluatorTest {
                 3, new Failure(7, A, "host", ago(25), "exited", 3, true, Optional.of(Duration.ZERO), Duration.ZERO));
         work = new WorkSnapshot(
                 NOW,
-                Optional.of(new Holder(7, TTL, Optional.of("running"), Optional.empty())),
+                Optional.of(new Holder(7, TTL, Optional.of("running"), Optional.empty(), List.of())),
                 Optional.empty(),
                 failures);
 
@@ -374,7 +374,10 @@ class StatusEvaluatorTest {
                 .map(it -> new WorkStart(
                         Duration.ofSeconds(it), Optional.ofNullable(timeout).map(Duration::ofSeconds)));
         work = new WorkSnapshot(
-                NOW, Optional.of(new Holder(7, TTL, Optional.of("starting"), start)), Optional.empty(), List.of());
+                NOW,
+                Optional.of(new Holder(7, TTL, Optional.of("starting"), start, List.of())),
+                Optional.empty(),
+                List.of());
 
         var status = evaluate(term(A, 1), instance(A, 1), instance(B, 1));
 
@@ -389,7 +392,7 @@ class StatusEvaluatorTest {
     void doesNotClaimThatWorkRunsDuringRideThrough() {
         ridingThrough = true;
         local = localState(B, PublicRole.FOLLOWER, true);
-        var lastSaved = new Holder(7, TTL, Optional.of("running"), Optional.empty());
+        var lastSaved = new Holder(7, TTL, Optional.of("running"), Optional.empty(), List.of());
         work = new WorkSnapshot(NOW, Optional.of(lastSaved), Optional.empty(), List.of());
 
         var status = evaluate(term(A, 60), instance(A, 60), instance(B, 1));

@@ -314,11 +314,11 @@ class WorkHealthTest {
 
     /** The leader has led for more than a minute, which must not count as a recovery because it reports a state. */
     private static Holder workIs(String state) {
-        return new Holder(TERM, Duration.ofSeconds(100), Optional.of(state), Optional.empty());
+        return new Holder(TERM, Duration.ofSeconds(100), Optional.of(state), Optional.empty(), List.of());
     }
 
     private static Holder noWorkStateAfterLeadingFor(long seconds) {
-        return new Holder(TERM, Duration.ofSeconds(seconds), Optional.empty(), Optional.empty());
+        return new Holder(TERM, Duration.ofSeconds(seconds), Optional.empty(), Optional.empty(), List.of());
     }
 
     private static Optional<Instant> stableAgo(long seconds) {

@@ -8,7 +8,7 @@ import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
@@ -36,7 +36,7 @@ class TimeLimitedCallsTest {
     private final TimeLimitedCalls calls = new TimeLimitedCalls(
             this::startThread,
             LeaseStoreType.REDIS,
-            new DatabaseErrorMessage(TestConfig.of(DatabaseConfig.class, Map.of())),
+            DatabaseErrorMessages.of(TestConfig.of(DatabaseConfig.class, Map.of())),
             new RedisErrorMessage(TestConfig.of(RedisConfig.class, Map.of())),
             OUTAGE_THRESHOLD,
             now::get);
@@ -46,7 +46,7 @@ class TimeLimitedCallsTest {
         var postgresOnly = new TimeLimitedCalls(
                 Runnable::run,
                 LeaseStoreType.POSTGRESQL,
-                new DatabaseErrorMessage(TestConfig.of(DatabaseConfig.class, Map.of())),
+                DatabaseErrorMessages.of(TestConfig.of(DatabaseConfig.class, Map.of())),
                 new RedisErrorMessage(TestConfig.of(RedisConfig.class, Map.of())),
                 Duration.ZERO,
                 InstantSource.system());

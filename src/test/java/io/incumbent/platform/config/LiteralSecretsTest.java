@@ -96,6 +96,13 @@ class LiteralSecretsTest {
     }
 
     @Test
+    void keepsDollarSignsInFreeText() {
+        var config = config(Map.of("INCUMBENT_SCHEDULES_REPORT_BODY", "$$ $5 ${POD} \\${POD} $", "POD", "p"), Map.of());
+
+        assertThat(value(config, "incumbent.schedules.report.body")).isEqualTo("$$ $5 p ${POD} $");
+    }
+
+    @Test
     void rereadsSecretFileOnEachUse(@TempDir Path directory) throws IOException {
         var path = Files.writeString(directory.resolve("password"), "pa$$w0rd\n");
         var file = new SecretFile("key", path.toString());
@@ -120,7 +127,7 @@ class LiteralSecretsTest {
     private static SmallRyeConfig config(Map<String, String> variables, Map<String, String> file) {
         return new SmallRyeConfigBuilder()
                 .addDefaultInterceptors()
-                .withInterceptorFactories(new LiteralSecrets())
+                .withInterceptors(new LiteralSecrets())
                 .withSources(new EnvConfigSource(variables, 300), new PropertiesConfigSource(file, "file", 250))
                 .build();
     }

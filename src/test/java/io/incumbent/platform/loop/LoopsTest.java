@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.commons.lang3.function.FailableRunnable;
 import org.junit.jupiter.api.Test;
 
 class LoopsTest {
@@ -147,7 +148,7 @@ class LoopsTest {
         throw new IllegalStateException("no");
     }
 
-    private static void run(Loop loop, int iterations, Loop.Iteration iteration) {
+    private static void run(Loop loop, int iterations, FailableRunnable<Exception> iteration) {
         var remaining = new AtomicInteger(iterations);
         loop.run(() -> remaining.getAndDecrement() > 0, iteration);
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.incumbent.webhook.intake.ProviderModel.Format;
+import io.incumbent.webhook.intake.parse.SignalRequests;
 import io.incumbent.webhook.signal.SignalBody;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,8 +90,8 @@ final class ProviderTraffic {
                 fill(format.envelope().orElse("$events"), first).replace("$events", list));
         format.headers().forEach((name, value) -> request.headers.put(name, fill(value, first)));
         model.signer().sign().accept(request);
-        return new IntakeRequest(
-                new IntakeRequest.Head(
+        return SignalRequests.of(
+                SignalRequests.head(
                         List.of(SOURCE),
                         name -> Stream.ofNullable(request.headers.get(name)).toList(),
                         name -> Stream.ofNullable(request.query.get(name)).toList(),

@@ -53,7 +53,7 @@ public final class RedisClients {
                         .convert(redisProperty("tcp.connection-timeout"))
                         .toMillis());
         return Redis.newInstance(
-                ClientOptions.createClient(vertx.getDelegate(), options, () -> RedisCredentials.ofPassword("")));
+                ClientOptions.createClient(vertx.getDelegate(), options, () -> new RedisCredentials("", "")));
     }
 
     /** Creates a lease with a fixed database ID. */

@@ -4,7 +4,7 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.stores.PostgresServer;
 import java.time.Duration;
 import java.util.Map;
@@ -70,7 +70,7 @@ final class SetupRun implements AutoCloseable {
                 source::getConnection,
                 () -> source.getConnection().close(),
                 Flyway.configure(),
-                new DatabaseErrorMessage(database),
+                DatabaseErrorMessages.of(database),
                 identity,
                 System::nanoTime));
     }

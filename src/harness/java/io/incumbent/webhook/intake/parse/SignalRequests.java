@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
+import io.incumbent.webhook.intake.SenderConnection;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.signal.SignalBody;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -15,6 +17,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Test helpers that build intake requests and configure parsers for them. */
 public final class SignalRequests {
@@ -45,8 +51,8 @@ public final class SignalRequests {
     public static IntakeRequest of(byte[] body, Map<String, List<String>> headers) {
         var lowercaseHeaders = new HashMap<String, List<String>>();
         headers.forEach((name, values) -> lowercaseHeaders.put(name.toLowerCase(Locale.ROOT), values));
-        return new IntakeRequest(
-                new IntakeRequest.Head(
+        return of(
+                head(
                         List.of(),
                         name -> lowercaseHeaders.getOrDefault(name.toLowerCase(Locale.ROOT), List.of()),
                         _ -> List.of(),
@@ -55,9 +61,25 @@ public final class SignalRequests {
                 new SignalBody(body));
     }
 
+    /** Returns a request from a sender that stays connected. */
+    public static IntakeRequest of(IntakeRequest.Head head, SignalBody body) {
+        var sender = new SenderConnection(() -> Duration.ZERO, () -> true, Runnable::run);
+        return new IntakeRequest(head, body, sender, new CompletableFuture<>());
+    }
+
+    public static IntakeRequest.Head head(
+            List<String> sourceNames,
+            Function<String, List<String>> headers,
+            Function<String, List<String>> query,
+            Optional<String> contentType,
+            Supplier<List<Map.Entry<String, String>>> allHeaders) {
+        return new IntakeRequest.Head(
+                sourceNames, /* namedInPath= */ false, headers, query, contentType, allHeaders, new AtomicBoolean());
+    }
+
     public static IntakeRequest withSources(List<String> sourceNames) {
-        return new IntakeRequest(
-                new IntakeRequest.Head(sourceNames, _ -> List.of(), _ -> List.of(), Optional.empty(), List::of),
+        return of(
+                head(sourceNames, _ -> List.of(), _ -> List.of(), Optional.empty(), List::of),
                 new SignalBody("{}".getBytes(UTF_8)));
     }
 

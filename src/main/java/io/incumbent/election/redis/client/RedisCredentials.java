@@ -19,10 +19,6 @@ record RedisCredentials(String username, String password) {
     /** Matches {@code redis://:password@host}. */
     private static final String HAS_ONLY_PASSWORD = "\\w+://:[^/?#]*@.*";
 
-    static RedisCredentials ofPassword(String password) {
-        return new RedisCredentials("", password);
-    }
-
     /** Returns the current credentials for Redis itself. */
     static Supplier<RedisCredentials> forRedis(RedisConfig config, Optional<String> configuredPassword) {
         var username = fromFile("incumbent.redis.username-file", config.usernameFile(), Optional.empty());

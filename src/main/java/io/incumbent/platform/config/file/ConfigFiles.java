@@ -59,7 +59,7 @@ public final class ConfigFiles {
                 .forClassLoader(classLoader)
                 .withCustomizers(new QuarkusConfigBuilderCustomizer())
                 .addDefaultInterceptors()
-                .withInterceptorFactories(new EditorArtifacts(), new LiteralSecrets())
+                .withInterceptors(new EditorArtifacts(), new LiteralSecrets())
                 .withSources(new SysPropConfigSource(), new EnvConfigSource(environment, EnvConfigSource.ORDINAL))
                 .withSources(FileSources.load(directory.toAbsolutePath(), environment))
                 .withSources(new PropertiesLoader().load(directory.resolve("config/application.properties")))

@@ -4,11 +4,10 @@ import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.TextFile;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
-import io.smallrye.config.ConfigSourceInterceptorFactory;
 import io.smallrye.config.ConfigValue;
+import jakarta.annotation.Priority;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,51 +15,35 @@ import org.jspecify.annotations.Nullable;
  * Config treats as part of the first key, and whitespace around a value. An environment variable is trimmed only
  * if it ends with the carriage return of a Windows file. Registered in {@code META-INF/services}.
  */
-public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
-
-    /** Runs directly on the sources, so that profiles and expressions see the corrected keys. */
-    private static final int PRIORITY = 100;
+@Priority(100) // Runs directly on the sources, so that profiles and expressions see the corrected keys.
+public final class EditorArtifacts implements ConfigSourceInterceptor {
 
     @Override
-    public ConfigSourceInterceptor getInterceptor(ConfigSourceInterceptorContext context) {
-        return new Interceptor();
+    public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
+        var value = context.proceed(name);
+        var marked = context.proceed(TextFile.BYTE_ORDER_MARK + name); // The key may be the first in its file.
+        if (marked != null
+                && isFromFile(marked)
+                && (value == null || marked.getSourceOrdinal() > value.getSourceOrdinal())) {
+            value = marked.withName(name);
+        }
+        if (value == null || value.getValue() == null) {
+            return value;
+        }
+        var text = value.getValue();
+        boolean shouldTrim = (isFromFile(value) || text.endsWith("\r")) && !text.equals(text.strip());
+        return shouldTrim && !SettingNames.isLiteral(name) ? value.withValue(text.strip()) : value;
     }
 
     @Override
-    public OptionalInt getPriority() {
-        return OptionalInt.of(PRIORITY);
+    public Iterator<String> iterateNames(ConfigSourceInterceptorContext context) {
+        var names = new LinkedHashSet<String>();
+        context.iterateNames().forEachRemaining(name -> names.add(TextFile.withoutByteOrderMark(name)));
+        names.remove("");
+        return names.iterator();
     }
 
-    private static final class Interceptor implements ConfigSourceInterceptor {
-
-        @Override
-        public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
-            var value = context.proceed(name);
-            var marked = context.proceed(TextFile.BYTE_ORDER_MARK + name); // The key may be the first in its file.
-            if (marked != null
-                    && isFromFile(marked)
-                    && (value == null || marked.getSourceOrdinal() > value.getSourceOrdinal())) {
-                value = marked.withName(name);
-            }
-            if (value == null || value.getValue() == null) {
-                return value;
-            }
-            var text = value.getValue();
-            boolean shouldTrim = (isFromFile(value) || text.endsWith("\r")) && !text.equals(text.strip());
-            return shouldTrim && !SettingNames.isLiteral(name) ? value.withValue(text.strip()) : value;
-        }
-
-        @Override
-        public Iterator<String> iterateNames(ConfigSourceInterceptorContext context) {
-            var names = new LinkedHashSet<String>();
-            context.iterateNames().forEachRemaining(name -> names.add(TextFile.withoutByteOrderMark(name)));
-            names.remove("");
-            return names.iterator();
-        }
-
-        private static boolean isFromFile(ConfigValue value) {
-            return value.getValue() != null
-                    && String.valueOf(value.getSourceName()).contains("[source=file:");
-        }
+    private static boolean isFromFile(ConfigValue value) {
+        return value.getValue() != null && String.valueOf(value.getSourceName()).contains("[source=file:");
     }
 }

@@ -18,8 +18,6 @@ final class Interpolation {
 
     /** The message completes the sentence "the value ...". It quotes no part of the value, which may be a secret. */
     static final class InvalidValueException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         InvalidValueException(String message) {
             super(message);
         }

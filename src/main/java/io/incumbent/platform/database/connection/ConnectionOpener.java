@@ -3,7 +3,6 @@ package io.incumbent.platform.database.connection;
 import io.agroal.api.AgroalDataSource;
 import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.logging.DurationText;
-import io.incumbent.platform.time.Durations;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -15,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.commons.lang3.compare.ComparableUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ final class ConnectionOpener {
      */
     Connection connect(Duration maxWait, boolean hasIdleConnection) throws SQLException {
         var pending = new CompletableFuture<Connection>();
-        var timeout = Durations.max(maxWait, MIN_TIMEOUT);
+        var timeout = ComparableUtils.max(maxWait, MIN_TIMEOUT);
         try {
             Executor opener = hasIdleConnection ? Runnable::run : executor;
             opener.execute(() -> open(pending));

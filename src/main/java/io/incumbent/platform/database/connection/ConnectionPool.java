@@ -7,7 +7,6 @@ import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogRateLimiter;
-import io.incumbent.platform.time.Durations;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.Startup;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.apache.commons.lang3.compare.ComparableUtils;
 import org.postgresql.PGConnection;
 
 /**
@@ -124,7 +124,7 @@ public class ConnectionPool {
      * @throws SQLException if the work throws it, or if no connection could be opened and the work was not started
      */
     public <T> T withConnection(Duration maxWait, Work<T> work) throws SQLException {
-        var connection = borrow(Durations.min(maxWait, acquisitionTimeout));
+        var connection = borrow(ComparableUtils.min(maxWait, acquisitionTimeout));
         long startNanos = System.nanoTime();
         boolean broken = false;
         boolean roleMayBeDropped = false;

@@ -7,12 +7,12 @@ import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.database.waits.GroupMarker;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
-import io.incumbent.platform.time.Durations;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.apache.commons.lang3.compare.ComparableUtils;
 import org.postgresql.PGConnection;
 
 /**
@@ -121,7 +121,7 @@ public class PoolSession implements AgroalPoolInterceptor {
                 .with("marker_key", GroupMarker.KEY)
                 .with("group_name", group)
                 .with("idle_timeout_ms", idleInTransactionTimeout)
-                .with("silence_ms", Durations.max(idleInTransactionTimeout, MIN_HOST_SILENCE));
+                .with("silence_ms", ComparableUtils.max(idleInTransactionTimeout, MIN_HOST_SILENCE));
         try {
             return settings.then(INSPECT.with("backend_pid", backendPid).with("statement_timeout_ms", statementTimeout))
                     .queryOne(

@@ -31,8 +31,6 @@ public record SearchPath(Optional<String> schema) {
 
     /** Thrown if a pooled connection would use another schema. The message includes the fix. */
     public static final class MismatchException extends SQLException {
-        private static final long serialVersionUID = 1L;
-
         private final transient Diagnosis diagnosis;
 
         MismatchException(Diagnosis diagnosis) {

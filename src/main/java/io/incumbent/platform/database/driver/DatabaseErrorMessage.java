@@ -9,7 +9,6 @@ import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
 import io.incumbent.platform.logging.LogText;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.util.List;
@@ -28,7 +27,6 @@ public final class DatabaseErrorMessage implements FailureMessage {
     private final List<DataSourceUrl> urlsInService;
     private final DataSourceUrl setupUrl;
 
-    @Inject
     DatabaseErrorMessage(DatabaseConfig config, Config settings) {
         this.config = config;
         this.urlsInService = DataSourceUrl.IN_SERVICE.stream()
@@ -36,13 +34,6 @@ public final class DatabaseErrorMessage implements FailureMessage {
                 .distinct()
                 .toList();
         this.setupUrl = DataSourceUrl.of(settings, "setup");
-    }
-
-    /** Creates the messages for data sources that all use {@code incumbent.database.url}. */
-    public DatabaseErrorMessage(DatabaseConfig config) {
-        this.config = config;
-        this.setupUrl = new DataSourceUrl(DataSourceUrl.MAIN_KEY, config.url());
-        this.urlsInService = List.of(setupUrl);
     }
 
     @Override

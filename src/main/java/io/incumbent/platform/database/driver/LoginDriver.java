@@ -55,8 +55,6 @@ public final class LoginDriver extends Driver {
 
     /** Attaches the URL to an error without changing its type, and without showing the URL in a stack trace. */
     private static final class FailedLogin extends Exception {
-        private static final long serialVersionUID = 1;
-
         private final String url;
 
         FailedLogin(String url) {

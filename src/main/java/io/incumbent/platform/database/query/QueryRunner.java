@@ -8,7 +8,6 @@ import io.incumbent.platform.database.sql.EachGroup;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
-import io.incumbent.platform.time.Durations;
 import io.smallrye.faulttolerance.api.Guard;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.commons.lang3.compare.ComparableUtils;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
@@ -60,7 +60,8 @@ public class QueryRunner {
         this.acquisitionTimeout = config.timeout().multipliedBy(3).dividedBy(8);
         this.maxConcurrentQueries = Math.max(1, poolSize / 4);
         this.permits = new Semaphore(maxConcurrentQueries, true);
-        this.serverTimeouts = new TransactionTimeouts(Durations.min(config.timeout(), connections.statementTimeout()));
+        this.serverTimeouts =
+                new TransactionTimeouts(ComparableUtils.min(config.timeout(), connections.statementTimeout()));
         var builder = Guard.create().withDescription("query");
         builder.withTimeout()
                 .duration(config.timeout().toMillis(), ChronoUnit.MILLIS)

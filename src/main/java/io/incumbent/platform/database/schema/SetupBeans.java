@@ -11,7 +11,6 @@ import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.quarkus.agroal.DataSource;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -20,6 +19,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Set;
+import org.apache.commons.lang3.compare.ComparableUtils;
 import org.flywaydb.core.Flyway;
 
 /** Validates the schema settings and produces the beans that set up the database. */
@@ -79,7 +79,7 @@ class SetupBeans {
                     .with("value", ConfigRules.formatDuration(configured.get())));
         }
         // A configured timeout applies to all attempts. Otherwise, an occasional attempt waits as long as is safe.
-        var regular = Durations.min(configured.orElse(renewalTimeout.dividedBy(2)), max);
+        var regular = ComparableUtils.min(configured.orElse(renewalTimeout.dividedBy(2)), max);
         var extended = configured.isPresent() ? regular : max;
         return new LockTimeouts(regular, extended, LockTimeouts.stallLimit(config, leadershipValidity));
     }

@@ -4,8 +4,6 @@ import io.incumbent.platform.logging.Diagnosis;
 
 /** Ends a setup attempt because of a problem that an operator must fix. */
 final class SetupException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     private final transient Diagnosis problem;
 
     SetupException(Diagnosis problem) {

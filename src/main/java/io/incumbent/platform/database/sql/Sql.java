@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import org.apache.commons.lang3.function.FailableFunction;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
 import org.postgresql.util.PGobject;
@@ -82,11 +83,6 @@ public final class Sql {
             var marked = sql.substring(0, start) + GroupMarker.SQL + ";\n" + sql.substring(start);
             return new Request(marked, allValues, cached, indivisible || autoCommit);
         }
-    }
-
-    @FunctionalInterface
-    private interface ResultReader<T> {
-        T read(Statement executed) throws SQLException;
     }
 
     /** Executes the SQL and returns the update count of its first statement, or -1 if that statement is a query. */
@@ -179,7 +175,9 @@ public final class Sql {
         return Optional.ofNullable(row.getObject(column, OffsetDateTime.class)).map(OffsetDateTime::toInstant);
     }
 
-    private static <T> T send(Connection connection, Request request, ResultReader<T> reader) throws SQLException {
+    private static <T> T send(
+            Connection connection, Request request, FailableFunction<Statement, T, SQLException> reader)
+            throws SQLException {
         var timeouts = TransactionTimeouts.neededBefore(connection, request.sql());
         var group = GroupMarker.neededOn(connection);
         var marked = group.isPresent() ? request.markedFor(group.get(), connection.getAutoCommit()) : request;
@@ -200,7 +198,7 @@ public final class Sql {
             if (group.isPresent()) {
                 statement.getMoreResults();
             }
-            return reader.read(statement);
+            return reader.apply(statement);
         }
     }
 

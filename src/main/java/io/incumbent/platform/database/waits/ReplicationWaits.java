@@ -50,8 +50,6 @@ public final class ReplicationWaits {
 
     /** Thrown instead of sending a write. An open transaction must be rolled back. */
     public static final class StalledException extends SQLTransientException {
-        private static final long serialVersionUID = 1L;
-
         /** As after a lock timeout, the write has had no effect and can be retried. */
         private static final String LOCK_NOT_AVAILABLE = "55P03";
 

@@ -1,7 +1,6 @@
 package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.config.ConfigRules;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.dispatch.queue.MaxAge;
 import io.incumbent.webhook.intake.source.Provider;
 import io.incumbent.webhook.intake.source.SourcesConfig;
@@ -13,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Determines the {@link DeliveryPolicy} of one source. If two values conflict, the one with the lower precedence is
@@ -46,12 +46,12 @@ record DeliveryPolicyParser(
         var initial = duration(DELIVERY, "initial-backoff", source.initialBackoff(), global.initialBackoff());
         var max = duration(DELIVERY, "max-backoff", source.maxBackoff(), global.maxBackoff());
         var maxBackoff = initial.origin().compareTo(max.origin()) > 0
-                ? Durations.max(initial.value(), max.value())
+                ? ComparableUtils.max(initial.value(), max.value())
                 : max.value();
         var expire = resolve(DELIVERY, "expire", source.expire(), global.expire(), DeliveryPolicyParser::parseExpire);
         var claimLease = duration(DISPATCH, "claim-lease", source.claimLease(), global.claimLease());
         return new DeliveryPolicy(
-                Durations.min(initial.value(), maxBackoff),
+                ComparableUtils.min(initial.value(), maxBackoff),
                 maxBackoff,
                 maxAge(global.maxAge()),
                 expire.value(),
@@ -87,7 +87,7 @@ record DeliveryPolicyParser(
 
     private Duration breakerMaxDelay(Duration global, Duration initialDelay) {
         var delay = duration(DELIVERY, "breaker-max-delay", source.breakerMaxDelay(), global);
-        return delay.origin() == Origin.SCHEME ? Durations.max(delay.value(), initialDelay) : delay.value();
+        return delay.origin() == Origin.SCHEME ? ComparableUtils.max(delay.value(), initialDelay) : delay.value();
     }
 
     private Setting<Duration> duration(String globalPrefix, String name, Optional<Duration> own, Duration global) {

@@ -1,7 +1,6 @@
 package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.logging.LogText;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.signal.Expire;
 import jakarta.inject.Inject;
@@ -10,6 +9,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Decides whether and when a failed signal is retried, both for deliveries and for pull workers. The backoff is
@@ -48,7 +48,7 @@ public class RetrySchedule {
         double exponential = policy.initialBackoff().toMillis() * Math.pow(multiplier, Math.max(0, attempt - 1));
         double bound = Math.min(exponential, (double) maxBackoff.toMillis());
         var jittered = Duration.ofMillis(random.nextLong((long) bound + 1));
-        return Durations.max(jittered, Durations.min(retryAfter, maxBackoff));
+        return ComparableUtils.max(jittered, ComparableUtils.min(retryAfter, maxBackoff));
     }
 
     /**
@@ -65,7 +65,8 @@ public class RetrySchedule {
         var maxAge = policy.maxAge();
         var remaining = maxAge.value().minus(timeInQueue);
         Optional<Duration> nextDelay = switch (policy.expire()) {
-            case FAILED -> remaining.isPositive() ? Optional.of(Durations.min(delay, remaining)) : Optional.empty();
+            case FAILED ->
+                remaining.isPositive() ? Optional.of(ComparableUtils.min(delay, remaining)) : Optional.empty();
             case ALWAYS -> delayBeforeExpiry(maxAge.value(), remaining, attemptDuration, delay);
         };
         if (nextDelay.isPresent()) {
@@ -80,11 +81,11 @@ public class RetrySchedule {
      */
     private static Optional<Duration> delayBeforeExpiry(
             Duration maxAge, Duration remainingAtStart, Duration attemptDuration, Duration delay) {
-        var margin = Durations.min(FINAL_MARGIN, maxAge.dividedBy(2));
+        var margin = ComparableUtils.min(FINAL_MARGIN, maxAge.dividedBy(2));
         var remaining = remainingAtStart.minus(attemptDuration);
-        var untilMargin = Durations.max(remaining.minus(margin), Duration.ZERO);
+        var untilMargin = ComparableUtils.max(remaining.minus(margin), Duration.ZERO);
         boolean beganWithinMargin = remainingAtStart.compareTo(margin) <= 0;
-        var nextDelay = beganWithinMargin ? delay : Durations.min(delay, untilMargin);
+        var nextDelay = beganWithinMargin ? delay : ComparableUtils.min(delay, untilMargin);
         return nextDelay.compareTo(remaining) < 0 ? Optional.of(nextDelay) : Optional.empty();
     }
 }

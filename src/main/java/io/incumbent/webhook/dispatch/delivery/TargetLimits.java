@@ -1,12 +1,12 @@
 package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Limits what may be sent to a target, with circuit breakers, rate limits and <i>holds</i>, which are pauses that the
@@ -67,8 +67,8 @@ final class TargetLimits {
          * breaker is waiting for probe results.
          */
         Duration timeUntilPermits(long now) {
-            var paused = Durations.max(hold.remaining(now), breaker.remainingOpenTime(now));
-            return Durations.max(paused, rate.timeUntilAvailable(now));
+            var paused = ComparableUtils.max(hold.remaining(now), breaker.remainingOpenTime(now));
+            return ComparableUtils.max(paused, rate.timeUntilAvailable(now));
         }
     }
 
@@ -239,7 +239,7 @@ final class TargetLimits {
 
     /** Returns how long retries remain paused, ignoring any pause that applies to the whole target. */
     Duration remainingRetryPause(long now) {
-        return Durations.max(
+        return ComparableUtils.max(
                 retryLimits.breaker().remainingOpenTime(now), retryLimits.hold().remaining(now));
     }
 

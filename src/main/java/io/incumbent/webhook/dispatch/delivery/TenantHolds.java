@@ -1,7 +1,6 @@
 package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.StrictJsonReader;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Tracks the tenants that the target has throttled. A tenant is identified by a source and a value in the signal's
@@ -40,7 +40,7 @@ final class TenantHolds {
 
     void hold(Tenant tenant, Duration retryAfter, long now) {
         if (heldCount(now) < MAX_TENANTS || holds.containsKey(tenant)) {
-            holds.put(tenant, Deadline.after(Durations.min(retryAfter, ThrottleHold.MAX_HOLD), now));
+            holds.put(tenant, Deadline.after(ComparableUtils.min(retryAfter, ThrottleHold.MAX_HOLD), now));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Pauses deliveries to a target that has requested a delay with Retry-After. The pause, called a hold, starts only
@@ -40,7 +40,7 @@ final class ThrottleHold {
         }
         boolean startsHold = !wasOnHold && canHold && throttledSignals.size() == threshold;
         if (wasOnHold || startsHold) {
-            holdDeadline = Deadline.after(Durations.min(retryAfter, MAX_HOLD), now);
+            holdDeadline = Deadline.after(ComparableUtils.min(retryAfter, MAX_HOLD), now);
             throttledSignals.clear();
         }
         return startsHold;

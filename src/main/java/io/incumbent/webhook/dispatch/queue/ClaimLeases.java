@@ -2,10 +2,10 @@ package io.incumbent.webhook.dispatch.queue;
 
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
-import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * How long a claim lasts unless it is extended.
@@ -24,7 +24,7 @@ public record ClaimLeases(Duration standard, Map<String, Duration> bySource) {
     }
 
     public Duration shortest() {
-        return bySource.values().stream().reduce(standard, Durations::min);
+        return bySource.values().stream().reduce(standard, ComparableUtils::min);
     }
 
     SqlStatement bindLeasesTo(SqlStatement statement) {

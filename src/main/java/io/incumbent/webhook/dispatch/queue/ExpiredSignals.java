@@ -3,7 +3,6 @@ package io.incumbent.webhook.dispatch.queue;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.transfer.SmallerParts;
 import jakarta.inject.Singleton;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Dead-letters the signals that are too old for another attempt.
@@ -108,7 +108,8 @@ class ExpiredSignals {
             long now = ticker.nanos();
             var proportional = Duration.ofNanos((now - start) * SWEEP_INTERVAL_PER_SEARCH_TIME);
             nextSweep = Deadline.after(
-                    Durations.min(Durations.max(proportional, MIN_SWEEP_INTERVAL), MAX_SWEEP_INTERVAL), now);
+                    ComparableUtils.min(ComparableUtils.max(proportional, MIN_SWEEP_INTERVAL), MAX_SWEEP_INTERVAL),
+                    now);
         }
         var deadLettered = new AtomicInteger();
         SmallerParts.write(expired, ticker, part -> deadLettered.addAndGet(transactions.deadLetter(part)));

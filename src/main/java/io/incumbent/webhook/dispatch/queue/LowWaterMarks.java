@@ -1,5 +1,7 @@
 package io.incumbent.webhook.dispatch.queue;
 
+import static org.apache.commons.lang3.compare.ComparableUtils.min;
+
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.sql.Sql;
@@ -53,7 +55,7 @@ class LowWaterMarks {
     private record TrackedMark(Mark mark, Deadline nextAdvance, Deadline nextFullScan) {
 
         TrackedMark cappedAt(Instant time) {
-            var lowered = new Mark(earlier(mark.fresh(), time), earlier(mark.retries(), time));
+            var lowered = new Mark(min(mark.fresh(), time), min(mark.retries(), time));
             return new TrackedMark(lowered, nextAdvance, nextFullScan);
         }
     }
@@ -88,7 +90,7 @@ class LowWaterMarks {
 
     /** Lowers all marks to the given time. Call this after committing a change that requeues or unblocks a signal. */
     synchronized void lowerTo(Instant due) {
-        pendingMarkCap = earlier(pendingMarkCap, due);
+        pendingMarkCap = min(pendingMarkCap, due);
         marks.replaceAll((_, tracked) -> tracked.cappedAt(due));
     }
 
@@ -190,9 +192,5 @@ class LowWaterMarks {
 
     private static Mark readMark(ResultSet row) throws SQLException {
         return new Mark(Sql.instant(row, "fresh"), Sql.instant(row, "retries"));
-    }
-
-    private static Instant earlier(Instant first, Instant second) {
-        return first.isAfter(second) ? second : first;
     }
 }

@@ -64,15 +64,15 @@ public final class KeyText {
         }
         var digest = Sha256.newDigest();
         text.forEachChunk(chunk -> digest.update(hasLoneSurrogate.get() ? codeUnits(chunk) : chunk.getBytes(UTF_8)));
-        return format(digest.digest());
+        return ofDigest(digest.digest());
     }
 
     /** Returns the hash of a key that the database's encoding cannot represent. */
     public static String hash(String key) {
-        return format(Sha256.of(key.getBytes(UTF_8)));
+        return ofDigest(Sha256.of(key.getBytes(UTF_8)));
     }
 
-    private static String format(byte[] digest) {
+    static String ofDigest(byte[] digest) {
         return "sha256:" + HexFormat.of().formatHex(digest);
     }
 

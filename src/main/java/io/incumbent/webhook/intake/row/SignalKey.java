@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.incumbent.platform.auth.Sha256;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -54,12 +53,12 @@ public record SignalKey(
 
     /** Returns a key that matches identical bodies within the window. */
     public static SignalKey ofBody(byte[] bodyDigest, Duration window) {
-        return new SignalKey(format(bodyDigest), OnBodyMismatch.CONFLICT, Optional.of(window));
+        return new SignalKey(KeyText.ofDigest(bodyDigest), OnBodyMismatch.CONFLICT, Optional.of(window));
     }
 
     /** Returns a key that matches only the copies that a load balancer has made of one request. */
     public static SignalKey ofRequestId(String requestId, byte[] contentDigest) {
-        var hash = ByteBuffer.wrap(Sha256.of((requestId + " " + format(contentDigest)).getBytes(UTF_8)));
+        var hash = ByteBuffer.wrap(Sha256.of((requestId + " " + KeyText.ofDigest(contentDigest)).getBytes(UTF_8)));
         return generated(new UUID(hash.getLong(), hash.getLong()));
     }
 
@@ -73,11 +72,7 @@ public record SignalKey(
      * the body, so every instance computes the same key for a retry.
      */
     public SignalKey qualifiedBy(byte[] bodyDigest) {
-        return new SignalKey(KeyText.of(text + " " + format(bodyDigest)), onBodyMismatch, window);
-    }
-
-    private static String format(byte[] digest) {
-        return "sha256:" + HexFormat.of().formatHex(digest);
+        return new SignalKey(KeyText.of(text + " " + KeyText.ofDigest(bodyDigest)), onBodyMismatch, window);
     }
 
     public SignalKey hashed() {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * A configured cron schedule. Callers pass in the current time, so this class never reads a clock.
@@ -59,7 +60,7 @@ record Schedule(String name, String expression, Missed missed, Concurrency concu
      */
     List<Instant> dueTimes(Instant firedUntil, Instant electedAt, Instant now) {
         return switch (missed) {
-            case SKIP -> latestOccurrences(1, firedUntil.isAfter(electedAt) ? firedUntil : electedAt, now);
+            case SKIP -> latestOccurrences(1, ComparableUtils.max(firedUntil, electedAt), now);
             case ONCE -> latestOccurrences(1, firedUntil, now);
             case ALL -> latestOccurrences(MAX_MISSED, firedUntil, now);
         };

@@ -12,7 +12,6 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.time.Deadline;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.SignalsConfig;
@@ -38,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Stores a signal each time a schedule is due. This task only does work on the leader.
@@ -148,7 +148,9 @@ class ScheduledSignals {
         if (entries.isEmpty()) {
             return Deadline.MAX_DELAY;
         }
-        return nextChecks.keySet().stream().map(this::timeUntilCheck).reduce(LEADERSHIP_POLL_INTERVAL, Durations::min);
+        return nextChecks.keySet().stream()
+                .map(this::timeUntilCheck)
+                .reduce(LEADERSHIP_POLL_INTERVAL, ComparableUtils::min);
     }
 
     /** Fires the schedules that are due, if this instance is the leader. */
@@ -214,7 +216,7 @@ class ScheduledSignals {
             table.write(connection, schedule, dueTimes.get(handled - 1));
         }
 
-        var untilNext = Durations.min(schedule.timeUntilNext(state.now()), MAX_WAIT);
+        var untilNext = ComparableUtils.min(schedule.timeUntilNext(state.now()), MAX_WAIT);
         boolean hasBacklog = handled < dueTimes.size();
         return new FireResult(state, selection, hasBacklog ? Duration.ZERO : untilNext);
     }

@@ -39,13 +39,11 @@ public final class ProviderTable {
                 scheme,
                 requireNonNull(row.get("name"), scheme),
                 parent.map(Provider::kind).orElseGet(() -> Provider.Kind.valueOf(scheme.toUpperCase(Locale.ROOT))),
-                Provider.Status.valueOf(
-                        requireNonNull(row.get("status"), scheme).toUpperCase(Locale.ROOT)),
-                Optional.ofNullable(row.get("reference")),
                 Map.copyOf(settings));
     }
 
-    private static Map<String, Map<String, String>> readRows() {
+    /** Returns the properties of each entry as they are written, including the status and the reference. */
+    public static Map<String, Map<String, String>> readRows() {
         var properties = TextFile.parseProperties(Resources.readString("/senders.properties"));
         var rows = new HashMap<String, Map<String, String>>();
         for (var key : properties.stringPropertyNames()) {

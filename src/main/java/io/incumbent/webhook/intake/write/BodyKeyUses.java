@@ -3,7 +3,6 @@ package io.incumbent.webhook.intake.write;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
-import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.row.SignalColumns;
 import io.incumbent.webhook.intake.row.SignalRow;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Assigns sequence numbers to idempotency keys that are derived from a body, so that the same body can be stored again
@@ -81,6 +81,6 @@ class BodyKeyUses {
     /** Returns the window in seconds, limited to the retention period and at least one second. */
     private int windowSeconds(SignalRow row) {
         var window = row.signal().key().window().orElseThrow();
-        return (int) Math.max(1, Durations.min(window, config.retention()).toSeconds());
+        return (int) Math.max(1, ComparableUtils.min(window, config.retention()).toSeconds());
     }
 }

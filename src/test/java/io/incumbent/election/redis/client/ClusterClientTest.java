@@ -106,7 +106,7 @@ class ClusterClientTest {
 
     private Redis connect(String... seeds) {
         return ClientOptions.createClient(
-                vertx, options.setEndpoints(List.of(seeds)), () -> RedisCredentials.ofPassword(""));
+                vertx, options.setEndpoints(List.of(seeds)), () -> new RedisCredentials("", ""));
     }
 
     private static String write(Redis client) throws Exception {

@@ -68,7 +68,7 @@ class ReconnectingClientTest {
             server.withClient(admin -> admin.configSet("requirepass", "first"));
             var password = new String[] {"first"};
             var redis = Redis.newInstance(ClientOptions.createClient(
-                    vertx.getDelegate(), options(server.url()), () -> RedisCredentials.ofPassword(password[0])));
+                    vertx.getDelegate(), options(server.url()), () -> new RedisCredentials("", password[0])));
             assertThat(pingFails(redis)).isFalse();
 
             password[0] = "next";
@@ -147,7 +147,7 @@ class ReconnectingClientTest {
 
     private Redis client(RedisOptions options, String password) {
         return Redis.newInstance(
-                ClientOptions.createClient(vertx.getDelegate(), options, () -> RedisCredentials.ofPassword(password)));
+                ClientOptions.createClient(vertx.getDelegate(), options, () -> new RedisCredentials("", password)));
     }
 
     private static RedisOptions options(String url) {

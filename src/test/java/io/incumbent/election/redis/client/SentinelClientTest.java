@@ -40,8 +40,7 @@ class SentinelClientTest {
 
     private final Vertx vertx = Vertx.vertx();
     private final RedisServer primary = RedisServer.start();
-    private final AtomicReference<RedisCredentials> credentials =
-            new AtomicReference<>(RedisCredentials.ofPassword(""));
+    private final AtomicReference<RedisCredentials> credentials = new AtomicReference<>(new RedisCredentials("", ""));
 
     /** The default connect timeout of one minute exceeds every wait, so no test can pass because of a timeout. */
     private final RedisOptions options = new RedisOptions()
@@ -120,7 +119,7 @@ class SentinelClientTest {
             report(next);
             sentinel.withClient(jedis -> requireLogin(jedis, "default")
                     + jedis.clientKill(ClientKillParams.clientKillParams().user("default")));
-            credentials.set(RedisCredentials.ofPassword(PASSWORD));
+            credentials.set(new RedisCredentials("", PASSWORD));
 
             awaitConnectedTo(client, next);
         }

@@ -122,7 +122,7 @@ class ConfigFilesTest {
     void removesByteOrderMarkFromFileThatQuarkusLoads() throws IOException {
         var url = write(PROPERTIES, "\uFEFF" + GROUP + "=orders \r\n").toUri().toURL();
         var config = new SmallRyeConfigBuilder()
-                .withInterceptorFactories(new EditorArtifacts())
+                .withInterceptors(new EditorArtifacts())
                 .withSources(new PropertiesConfigSource(url))
                 .build();
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.platform.database.driver.LoginDriver;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
@@ -29,7 +29,7 @@ class PoolerLoginErrorTest {
     })
     void explainsRejectedLogin(String authType, String parameters, String advice) {
         var server = PostgresServer.shared();
-        var errorMessage = new DatabaseErrorMessage(TestConfig.of(DatabaseConfig.class, Map.of()));
+        var errorMessage = DatabaseErrorMessages.of(TestConfig.of(DatabaseConfig.class, Map.of()));
         try (var bouncer = PgBouncer.start(server, Map.of("auth_type", authType))) {
             var url = bouncer.url(server.url()) + "?" + parameters;
 

@@ -299,7 +299,7 @@ class DatabaseErrorMessageTest {
     }
 
     private static DatabaseErrorMessage errorMessageFor(String url, String user) {
-        return new DatabaseErrorMessage(TestConfig.of(
+        return DatabaseErrorMessages.of(TestConfig.of(
                 DatabaseConfig.class,
                 Map.of(
                         "incumbent.database.url",

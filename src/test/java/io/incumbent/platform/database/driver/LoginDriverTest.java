@@ -296,7 +296,7 @@ class LoginDriverTest {
     }
 
     private static String explain(String url, Throwable error) {
-        return new DatabaseErrorMessage(TestConfig.of(DatabaseConfig.class, Map.of("incumbent.database.url", url)))
+        return DatabaseErrorMessages.of(TestConfig.of(DatabaseConfig.class, Map.of("incumbent.database.url", url)))
                 .explain(error)
                 .text();
     }

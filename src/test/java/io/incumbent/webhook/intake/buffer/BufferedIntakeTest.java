@@ -11,7 +11,6 @@ import io.incumbent.platform.auth.Hmac;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
-import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.Accepted;
 import io.incumbent.webhook.intake.IntakeResult.Overloaded;
@@ -298,7 +297,7 @@ class BufferedIntakeTest {
 
     private CompletableFuture<IntakeResult> send(String source, String action) {
         var head = SignalRequests.withSources(List.of(source)).head();
-        return fixture.submit(new IntakeRequest(head, new SignalBody(body(action))))
+        return fixture.submit(SignalRequests.of(head, new SignalBody(body(action))))
                 .toCompletableFuture();
     }
 

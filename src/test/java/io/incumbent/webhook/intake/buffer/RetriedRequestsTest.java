@@ -15,6 +15,7 @@ import io.incumbent.webhook.intake.IntakeResult.Duplicate;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
 import io.incumbent.webhook.intake.IntakeResult.Unavailable;
 import io.incumbent.webhook.intake.SenderConnection;
+import io.incumbent.webhook.intake.parse.SignalRequests;
 import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import io.incumbent.webhook.signal.SignalBody;
 import io.vertx.core.json.JsonObject;
@@ -304,7 +305,7 @@ class RetriedRequestsTest {
 
     private static IntakeRequest request(
             String action, String name, String query, Duration unreadFor, BooleanSupplier connected) {
-        var head = new IntakeRequest.Head(
+        var head = SignalRequests.head(
                 List.of(),
                 _ -> List.of(),
                 parameter -> parameter.isEmpty() ? List.of(query) : List.of(),

@@ -43,16 +43,16 @@ class HandshakesTest {
     @Test
     void acknowledgesUnsignedCertificateCheckOfSlack() {
         var parser = parser("scheme=slack; secret=the-secret");
-        var head = new IntakeRequest.Head(
+        var head = SignalRequests.head(
                 List.of("s"),
                 _ -> List.of(),
                 _ -> List.of(),
                 Optional.of("application/x-www-form-urlencoded"),
                 List::of);
-        var command = new IntakeRequest(head, new SignalBody("command=%2Fdeploy&text=ssl_check%3D1".getBytes(UTF_8)));
+        var command = SignalRequests.of(head, new SignalBody("command=%2Fdeploy&text=ssl_check%3D1".getBytes(UTF_8)));
 
         parser.checkHead(head);
-        assertThat(post(parser, new IntakeRequest(head, new SignalBody("ssl_check=1&token=x".getBytes(UTF_8))))
+        assertThat(post(parser, SignalRequests.of(head, new SignalBody("ssl_check=1&token=x".getBytes(UTF_8))))
                         .status())
                 .isEqualTo(200);
         assertThat(parser.replyToChallenge(command)).isEmpty();

@@ -113,8 +113,8 @@ class SendersTest {
                     .map(Map.Entry::getValue)
                     .toList();
             var urlParts = file.getString("url", "").split("\\?", 2);
-            return new IntakeRequest(
-                    new IntakeRequest.Head(
+            return SignalRequests.of(
+                    SignalRequests.head(
                             List.of("s"),
                             headerValues,
                             name -> name.isEmpty()

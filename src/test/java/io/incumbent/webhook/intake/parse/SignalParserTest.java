@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.platform.auth.Sha256;
-import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.signal.SignalBody;
 import java.util.HashMap;
@@ -48,9 +47,9 @@ class SignalParserTest {
             ' [1, 2'         | false
             """)
     void suggestsJsonContentTypeOnlyIfBodyIsNotMeantAsJson(String body, boolean expectsHint) {
-        var head = new IntakeRequest.Head(
+        var head = SignalRequests.head(
                 List.of(), _ -> List.of(), _ -> List.of(), Optional.of("application/x-www-form-urlencoded"), List::of);
-        var request = new IntakeRequest(head, new SignalBody(body.getBytes(UTF_8)));
+        var request = SignalRequests.of(head, new SignalBody(body.getBytes(UTF_8)));
 
         var detail = SignalRequests.parseInvalid(parser, request).detail();
 
@@ -67,7 +66,7 @@ class SignalParserTest {
                 "webhook-id", "msg_1",
                 "webhook-timestamp", Long.toString(SignalRequests.SIGNED_AT.getEpochSecond()),
                 "webhook-signature", "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
-        var head = new IntakeRequest.Head(
+        var head = SignalRequests.head(
                 List.of("b"),
                 name -> List.of(headers.getOrDefault(name, "")),
                 _ -> List.of(),

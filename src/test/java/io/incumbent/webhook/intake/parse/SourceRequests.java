@@ -81,8 +81,8 @@ public final class SourceRequests {
         var entries = Stream.iterate(0, i -> i < values.length, i -> i + 2)
                 .map(i -> Map.entry(values[i], values[i + 1]))
                 .toList();
-        return new IntakeRequest(
-                new IntakeRequest.Head(
+        return SignalRequests.of(
+                SignalRequests.head(
                         List.of(source),
                         name -> find(entries, name),
                         name -> find(entries, "?" + name),

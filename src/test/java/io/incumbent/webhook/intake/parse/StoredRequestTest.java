@@ -113,6 +113,6 @@ class StoredRequestTest {
                 Optional.of("application/x-www-form-urlencoded"),
                 () -> List.copyOf(values.entrySet()),
                 new AtomicBoolean());
-        return new IntakeRequest(head, new SignalBody("{}".getBytes(UTF_8)));
+        return SignalRequests.of(head, new SignalBody("{}".getBytes(UTF_8)));
     }
 }

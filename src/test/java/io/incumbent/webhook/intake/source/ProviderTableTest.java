@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the rules that {@code senders.properties} states for its entries. */
 class ProviderTableTest {
 
+    private static final Map<String, Map<String, String>> ROWS = ProviderTable.readRows();
+
     private static final Set<String> INTERNAL_SETTINGS = Set.of(
             "always-ordered",
             "secret-format",
@@ -32,7 +34,12 @@ class ProviderTableTest {
             "retry-changes-body");
 
     static Stream<Provider> providers() {
-        return ProviderTable.load().values().stream().filter(provider -> provider.status() != Provider.Status.GENERIC);
+        return ProviderTable.load().values().stream()
+                .filter(provider -> !"generic".equals(row(provider).get("status")));
+    }
+
+    private static Map<String, String> row(Provider provider) {
+        return Objects.requireNonNull(ROWS.get(provider.scheme()));
     }
 
     private static List<String> userSettings() {
@@ -45,9 +52,10 @@ class ProviderTableTest {
     @ParameterizedTest
     @MethodSource("providers")
     void namesReferenceAndStatesRetryBehavior(Provider provider) {
-        assertThat(provider.reference()).isPresent();
+        assertThat(row(provider)).containsKey("reference");
+        assertThat(row(provider).get("status")).isIn("confirmed", "unconfirmed", "retired");
         assertThat(provider.settings()).containsKeys("retries", "retries-may-differ", "body-window");
-        if (provider.status() != Provider.Status.CONFIRMED) {
+        if (!"confirmed".equals(row(provider).get("status"))) {
             assertThat(provider.settings())
                     .containsAllEntriesOf(
                             Map.of("retries", "false", "retries-may-differ", "false", "body-window", "0s"));

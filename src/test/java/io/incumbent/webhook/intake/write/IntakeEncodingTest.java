@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
-import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.Accepted;
 import io.incumbent.webhook.intake.IntakeResult.Duplicate;
+import io.incumbent.webhook.intake.parse.SignalRequests;
 import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import io.incumbent.webhook.intake.row.KeyText;
 import io.incumbent.webhook.signal.SignalBody;
@@ -58,14 +58,14 @@ class IntakeEncodingTest {
     }
 
     private static IntakeResult send(IntakeFixture fixture, String id, String ticker) {
-        var head = new IntakeRequest.Head(
+        var head = SignalRequests.head(
                 List.of(),
                 _ -> List.of(),
                 _ -> List.of(),
                 Optional.empty(),
                 () -> List.of(Map.entry("X-Plain", "a"), Map.entry("X-Other", "½")));
         var body = JsonObject.of("id", id, "ticker", ticker).encode().getBytes(UTF_8);
-        return fixture.submit(new IntakeRequest(head, new SignalBody(body)))
+        return fixture.submit(SignalRequests.of(head, new SignalBody(body)))
                 .toCompletableFuture()
                 .join();
     }
