@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.incumbent.Extended;
 import io.incumbent.JvmOnly;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.process.HttpReceiver;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @NeedsProcesses
 @JvmOnly("It calls the command inside the test JVM")
+@Extended
 class SmokeTestCommandTest {
 
     private static final String TOKEN = "a-token.of-the-account";

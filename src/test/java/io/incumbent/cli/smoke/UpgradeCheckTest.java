@@ -4,6 +4,7 @@ import static io.incumbent.cli.smoke.FakeRelease.NOW;
 import static io.incumbent.cli.smoke.FakeRelease.READY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.election.routing.TestApiServer;
 import io.incumbent.platform.kubernetes.ServiceAccount;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Polls a fake release in virtual time, with a stable time of 30 seconds. */
 @NeedsServers
 @SuppressWarnings("NullAway.Init") // The fields are set before each test.
+@Extended
 class UpgradeCheckTest {
 
     @TempDir

@@ -3,6 +3,7 @@ package io.incumbent.election.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.Bid;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Acknowledgment;
@@ -36,6 +37,7 @@ import redis.clients.jedis.Jedis;
 
 /** Counts a real replica and collects its acknowledgments, with each set of commands that a user may have. */
 @NeedsServers
+@Extended
 class ReplicatedRedisTest {
     private static final RedisKeys KEYS = RedisKeys.of("orders");
     private static final Duration TTL = Duration.ofMinutes(10);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Injects each single fault at each step of each kind of handover. {@link HandoverRun} has the checks. */
 @Tag("simulation")
+@Extended
 class HandoverEnumerationTest {
 
     private static final Setup WITHOUT_NOTIFICATIONS =
@@ -37,7 +38,6 @@ class HandoverEnumerationTest {
                 .isEmpty();
     }
 
-    @Extended
     @ParameterizedTest
     @EnumSource
     void noSingleFaultMakesLargerGroupWithoutRedisWorseOff(Kind kind) {
@@ -47,7 +47,6 @@ class HandoverEnumerationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STEP_DOWN_WITH_COOLDOWN", "SHUTDOWN"})
-    @Extended
     void handoverDoesNotDependOnNotifications(Kind kind) {
         assertThat(HandoverEnumeration.violations(kind, WITHOUT_NOTIFICATIONS, PlantedBug.NONE))
                 .isEmpty();
@@ -124,7 +123,6 @@ class HandoverEnumerationTest {
                             Invariant.P6_LEADER_AVAILABLE),
                     Kind.STEP_DOWN_WITH_COOLDOWN);
 
-    @Extended
     @TestFactory
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
         var mutants = List.copyOf(MUTANTS.keySet());

@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.driver.DatabaseConfig;
-import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessages;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies that the scripts in deploy/postgresql grant the application exactly the privileges that it needs. */
 @Timeout(120)
 @NeedsServers
+@Extended
 class SetupSqlTest {
 
     private static PostgresServer server;
@@ -296,7 +298,7 @@ class SetupSqlTest {
     private static String explain(Throwable error) {
         var config = TestConfig.of(
                 DatabaseConfig.class, Map.of("incumbent.database.username", AdministratorSetup.APPLICATION));
-        return new DatabaseErrorMessage(config).explain(error).text();
+        return DatabaseErrorMessages.of(config).explain(error).text();
     }
 
     /** Runs a statement as the superuser, in the application's schema. */

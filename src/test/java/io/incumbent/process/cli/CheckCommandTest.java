@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
+import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.tls.TestCa;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.InstanceCluster;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code incumbent check} as a process. */
 @NeedsProcesses
+@Extended
 class CheckCommandTest {
 
     private static final String SECRET = "hunter2";
@@ -78,7 +80,6 @@ class CheckCommandTest {
     }
 
     @Test
-    @Extended
     void reportsInvalidSettingsNextToRunningLeader(@TempDir Path directory) throws Exception {
         var postgres = PostgresServer.shared();
         var database = InstanceCluster.migratedDatabase(postgres);
@@ -121,7 +122,6 @@ class CheckCommandTest {
 
     /** The stores are down, which does not affect these checks. */
     @Test
-    @Extended
     void reportsWhatWouldStopOrWeakenInstance(@TempDir Path directory) throws Exception {
         try (var application = HttpReceiver.start();
                 var cluster = InstanceCluster.of(Map.of(
@@ -152,7 +152,6 @@ class CheckCommandTest {
 
     /** None of these settings takes effect in the process that checks them. The stores are down. */
     @Test
-    @Extended
     void failsForFilesWithWhichUnitCannotStart(@TempDir Path directory) throws Exception {
         var properties = Files.writeString(directory.resolve("a.properties"), "incumbent.proxy.target=http://[::1]:1");
         var shared = Files.writeString(directory.resolve("shared.env"), """
@@ -170,13 +169,22 @@ class CheckCommandTest {
             assertThat(fields(new JsonObject(run(cluster, samePorts, 1, command)), "checks", "name", "status"))
                     .contains("config.files warning", "port.http failed", "port.proxy failed", "routing failed");
 
-            assertThat(run(cluster, Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "loud"), 1, "check"))
-                    .containsPattern("failed +config.settings .*quarkus.log.console.level");
+            var invalid = Map.of(
+                    "quarkus.log.console.level",
+                    "loud",
+                    "quarkus.log.console.format",
+                    "%Z%",
+                    "quarkus.http.io-threads",
+                    "0");
+            for (var setting : invalid.entrySet()) {
+                var variable = Map.of(SettingNames.toVariable(setting.getKey()), setting.getValue());
+                assertThat(run(cluster, variable, 1, "check"))
+                        .containsPattern("failed +config.settings .*" + setting.getKey());
+            }
         }
     }
 
     @Test
-    @Extended
     void namesDataSourceWhoseUrlDoesNotWork() throws Exception {
         var postgres = PostgresServer.shared();
         var database = postgres.newDatabase();
@@ -201,7 +209,6 @@ class CheckCommandTest {
     }
 
     @Test
-    @Extended
     @EnabledIf("io.incumbent.platform.tls.TestCa#isOpensslInstalled")
     void warnsAboutCaThatRedisDoesNotUse(@TempDir Path directory) throws Exception {
         var warning = "warning +config.settings .*trust-store";

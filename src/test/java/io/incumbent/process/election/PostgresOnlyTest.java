@@ -5,6 +5,7 @@ import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.InstanceCluster;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a group whose lease is in PostgreSQL. No Redis server is started. */
 @Timeout(600)
 @NeedsProcesses
+@Extended
 @EnabledOnOs(value = OS.LINUX, disabledReason = "It uses incumbent run")
 class PostgresOnlyTest {
 

@@ -2,6 +2,7 @@ package io.incumbent.process.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a real process tells the timings that the user has set from the defaults, and derives only the latter. */
 @NeedsProcesses
+@Extended
 class ShortTtlTest {
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.RedisServer;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsProcesses
+@Extended
 @EnabledOnOs(OS.LINUX)
 class ProgramCredentialsTest {
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.incumbent.Extended;
 import io.incumbent.api.http.OpenApiDocument;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Calls every operation in the OpenAPI document as a remote caller, on an instance and on the observer. */
 @NeedsProcesses
+@Extended
 @Timeout(300)
 class RemoteExposureTest {
 

@@ -5,6 +5,7 @@ import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.process.InstanceCluster;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator recovers from a release of the target that mishandled one source's events, using only the CLI. */
 @NeedsProcesses
+@Extended
 class BadReleaseTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

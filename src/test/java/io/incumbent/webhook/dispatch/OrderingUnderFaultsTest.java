@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.database.connection.LostCommitResponses;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(120)
 @NeedsServers
+@Extended
 class OrderingUnderFaultsTest {
 
     private static final int WRITERS = 4;

@@ -3,6 +3,7 @@ package io.incumbent.webhook.intake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.wiring.FenceHold.Point;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(90)
 @NeedsServers
+@Extended
 class IntakeFaultTest {
 
     private static PostgresServer server;

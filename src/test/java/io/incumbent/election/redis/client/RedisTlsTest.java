@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.tls.NeedsOpenssl;
@@ -45,6 +46,7 @@ import redis.clients.jedis.Jedis;
 /** Tests Incumbent's own TLS settings against a Redis server that requires client certificates. */
 @NeedsServers
 @NeedsOpenssl
+@Extended
 class RedisTlsTest {
 
     private final Vertx vertx = Vertx.vertx();
@@ -161,7 +163,7 @@ class RedisTlsTest {
             var options = configure(List.of("rediss://" + host + ":" + sentinelPort))
                     .setType(RedisClientType.SENTINEL)
                     .setMasterName("encrypted");
-            var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword(""));
+            var client = ClientOptions.createClient(vertx, options, () -> new RedisCredentials("", ""));
             return ping(client);
         }
     }
@@ -182,7 +184,7 @@ class RedisTlsTest {
                         .until(() -> node.withClient(Jedis::clusterInfo).contains("cluster_state:ok"));
             }
             var options = configure(List.of("rediss://localhost:" + seedPort)).setType(RedisClientType.CLUSTER);
-            var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword(""));
+            var client = ClientOptions.createClient(vertx, options, () -> new RedisCredentials("", ""));
 
             var failure =
                     catchThrowable(() -> client.send(Request.cmd(Command.GET).arg("lease"))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.Acceptor;
 import io.incumbent.stores.NeedsServers;
@@ -40,6 +41,7 @@ import redis.clients.jedis.params.ClientKillParams;
 
 /** Tests a failover after which one Sentinel reports the new primary, and the first one in the list does not. */
 @NeedsServers
+@Extended
 class WrongSentinelTest {
 
     private static final String NAME = "orders";
@@ -255,7 +257,7 @@ class WrongSentinelTest {
 
     private Redis connectDirectly(String url) {
         return ClientOptions.createClient(
-                vertx, new RedisOptions().setConnectionString(url), () -> RedisCredentials.ofPassword(""));
+                vertx, new RedisOptions().setConnectionString(url), () -> new RedisCredentials("", ""));
     }
 
     private static String url(TcpProxy proxy) {

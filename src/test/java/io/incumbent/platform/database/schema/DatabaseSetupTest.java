@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests schema migration and validation against a real PostgreSQL server. */
 @Timeout(120)
 @NeedsServers
+@Extended
 class DatabaseSetupTest {
 
     /** Creates a table that a migration also creates. Leaving this statement uncommitted blocks that migration. */
@@ -96,7 +97,6 @@ class DatabaseSetupTest {
     }
 
     @Test
-    @Extended
     void upgradeFromFirstReleaseMatchesFreshSchema() {
         var url = ReleasedDatabase.restore(server, "a50987a");
         try (var waiting = SetupRun.start(SetupRun.EXTERNALLY_MIGRATED, url);
@@ -143,7 +143,6 @@ class DatabaseSetupTest {
     }
 
     @Test
-    @Extended
     void waitsForSchemaLockUntilHolderDies() throws SQLException {
         var url = server.newDatabase();
         try (var holder = holdSchemaLock(url);
@@ -161,7 +160,6 @@ class DatabaseSetupTest {
 
     /** The waiter repeats its statements. The search path stays the same, so the driver keeps them cached. */
     @Test
-    @Extended
     void terminatesSilentLockHolderAndMigratesInSameAttempt() throws SQLException {
         var url = server.newDatabase();
         Flyway.configure()
@@ -197,7 +195,6 @@ class DatabaseSetupTest {
     }
 
     @Test
-    @Extended
     void retriesFailedMigrationAfterRollback() {
         var url = server.newDatabase();
         PostgresServer.execute(
@@ -235,7 +232,6 @@ class DatabaseSetupTest {
     }
 
     @Test
-    @Extended
     void externalModeWaitsForSchemaWithoutCreatingIt() {
         var url = server.newDatabase();
         try (var run = SetupRun.start(SetupRun.EXTERNALLY_MIGRATED, url)) {
@@ -254,7 +250,6 @@ class DatabaseSetupTest {
     }
 
     @Test
-    @Extended
     void reportsSchemaDriftUntilRepaired() {
         var url = newMigratedDatabase();
         PostgresServer.execute(
@@ -274,7 +269,6 @@ class DatabaseSetupTest {
     }
 
     @Test
-    @Extended
     void listsEachMissingPrivilege() {
         var url = newMigratedDatabase();
         PostgresServer.execute(
@@ -329,7 +323,6 @@ class DatabaseSetupTest {
     }
 
     @Test
-    @Extended
     void allSetupsRecoverFromServerRestartDuringMigration() throws SQLException {
         var url = server.newDatabase();
         var blocker = executeUncommitted(url, CREATE_CONFLICTING_TABLE);
