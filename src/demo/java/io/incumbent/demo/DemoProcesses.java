@@ -80,7 +80,15 @@ final class DemoProcesses {
                 "INCUMBENT_ACCESS_OPERATORS_FILE",
                 Files.writeString(processes.directory().resolve("operators"), OPERATOR_TOKEN)
                         .toString());
+        // A restart can race with the shutdown, so it must not create directories that would outlive the cleanup.
+        for (int number = 1; number <= options.instances(); number++) {
+            Files.createDirectory(runtimeDirectory(number));
+        }
         logs.clear();
+    }
+
+    private Path runtimeDirectory(int number) {
+        return directory().resolve("instance-" + number);
     }
 
     /** Starts an instance with a new instance ID, replacing any earlier instance with the same number. */
@@ -89,8 +97,8 @@ final class DemoProcesses {
         // Instance IDs start with the hostname, so responses, logs and the history all show the instance number.
         instanceEnvironment.put("INCUMBENT_ELECTION_HOSTNAME", "instance-" + number);
         // A restarted instance then reports its predecessor's crash, so the leader need not wait for its consent.
-        var runtimeDirectory = Files.createDirectories(directory().resolve("instance-" + number));
-        instanceEnvironment.put("INCUMBENT_INSTANCE_RUNTIME_DIRECTORY", runtimeDirectory.toString());
+        instanceEnvironment.put(
+                "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY", runtimeDirectory(number).toString());
         var launch = new InstanceProcess.Launch(
                 jar,
                 options.ports().http(number),
