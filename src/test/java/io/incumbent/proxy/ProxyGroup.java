@@ -6,6 +6,7 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.loop.LeadershipNotifier;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.network.ServerAddress;
 import io.incumbent.stores.Acceptor;
@@ -59,7 +60,7 @@ final class ProxyGroup implements AfterEachCallback {
         final MeterRegistry metrics = new SimpleMeterRegistry();
         final int port = Ports.free();
         final int applicationPort = Ports.free();
-        final InstanceIdentity identity = new InstanceIdentity("shop", "web-" + port, "web", "test");
+        final InstanceIdentity identity = Identities.registered("shop", "web-" + port, "web", "test");
         private final Queue<Socket> accepted = new ConcurrentLinkedQueue<>();
         private @Nullable Acceptor application;
 

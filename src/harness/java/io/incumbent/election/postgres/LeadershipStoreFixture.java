@@ -24,6 +24,7 @@ import io.incumbent.election.store.TermStore.Standbys;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.election.wiring.InstanceConfig;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
@@ -122,7 +123,7 @@ public final class LeadershipStoreFixture {
 
     public Instance instance(String id) {
         return new Instance(
-                url, new InstanceIdentity(GROUP, id, "host-of-" + id, "1.2.3"), TTL, Duration.ofSeconds(30));
+                url, Identities.registered(GROUP, id, "host-of-" + id, "1.2.3"), TTL, Duration.ofSeconds(30));
     }
 
     public void execute(String... statements) {

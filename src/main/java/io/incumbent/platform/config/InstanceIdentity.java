@@ -1,7 +1,6 @@
 package io.incumbent.platform.config;
 
 import java.util.HexFormat;
-import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,7 +27,7 @@ public record InstanceIdentity(String group, String name, String hostname, Strin
     /** Holds the instance ID and its registration flag, which are the only mutable parts of the identity. */
     public static final class Id {
         private final RandomGenerator random;
-        private volatile String instance = "";
+        volatile String instance = "";
         private volatile boolean registered;
 
         private Id(RandomGenerator random) {
@@ -41,13 +40,6 @@ public record InstanceIdentity(String group, String name, String hostname, Strin
             String group, String name, String hostname, String version, String nonce, RandomGenerator random) {
         this(group, name, hostname, version, nonce, new Id(random));
         regenerateId();
-    }
-
-    /** Creates an identity with a fixed ID that is already marked as registered. */
-    public InstanceIdentity(String group, String instance, String hostname, String version) {
-        this(group, instance, hostname, version, UUID.randomUUID().toString(), RandomGenerator.getDefault());
-        id.instance = instance;
-        id.registered = true;
     }
 
     public boolean hasGroup() {

@@ -16,7 +16,7 @@ import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.SearchPath;
@@ -475,7 +475,7 @@ class PostgresChecksTest {
         var schema = TestConfig.of(SchemaConfig.class, settings);
         var errors = DatabaseErrorMessages.of(
                 TestConfig.of(DatabaseConfig.class, Map.of("incumbent.database.username", user)));
-        var identity = new InstanceIdentity("orders", "check", "host", "0.1.0");
+        var identity = Identities.registered("orders", "check", "host", "0.1.0");
         var timing = ElectionSettings.timing(TestConfig.of(
                 ElectionConfig.class,
                 Map.of(

@@ -26,7 +26,7 @@ import io.incumbent.election.store.TermStore;
 import io.incumbent.election.store.Threads;
 import io.incumbent.election.store.UnmonitoredCalls;
 import io.incumbent.election.store.Unused;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,7 +107,7 @@ class GroupPollerTest {
     }
 
     private GroupPoller newPoller() {
-        var identity = new InstanceIdentity("default", "web-0", "host", "1");
+        var identity = Identities.registered("default", "web-0", "host", "1");
         var stores = new ElectionStores(
                 Unused.of(LeaseStore.class), Unused.of(TermStore.class), new PendingPolls(), TIMING.callTimeout());
         var handover = new Handover(

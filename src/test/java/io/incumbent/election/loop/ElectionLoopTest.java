@@ -11,7 +11,7 @@ import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.StoreCalls;
 import io.incumbent.election.store.TermStore;
 import io.incumbent.election.store.Unused;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
 import io.incumbent.platform.database.schema.DatabaseStatus;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
@@ -77,7 +77,7 @@ class ElectionLoopTest {
     /** Creates an election loop with stub stores. The instance never registers, so the stores are never called. */
     private static ElectionLoop newLoop(DatabaseReadiness database) {
         var inbox = new Inbox();
-        var identity = new InstanceIdentity("default", "web-0", "host", "1");
+        var identity = Identities.registered("default", "web-0", "host", "1");
         var stores = new ElectionStores(
                 Unused.of(LeaseStore.class), Unused.of(TermStore.class), Unused.of(StoreCalls.class), Duration.ZERO);
         var directory = new RuntimeDirectory(Optional::empty, TICKER);

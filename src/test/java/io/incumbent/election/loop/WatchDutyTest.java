@@ -11,7 +11,7 @@ import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.store.GroupWork;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Rank;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ class WatchDutyTest {
     private static final Deadline START = Deadline.after(Duration.ofSeconds(6), 0);
 
     private final CurrentRole role = new CurrentRole(() -> 0);
-    private final WatchDuty duty = new WatchDuty(new InstanceIdentity("default", "m", "host", "1"), role);
+    private final WatchDuty duty = new WatchDuty(Identities.registered("default", "m", "host", "1"), role);
 
     @BeforeEach
     void followLeader() {

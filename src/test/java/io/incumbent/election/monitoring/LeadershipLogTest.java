@@ -17,7 +17,7 @@ import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.LeaseStoreType;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.time.Deadline;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -37,7 +37,7 @@ class LeadershipLogTest {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final SplitBrainLog splitBrains = new SplitBrainLog(meters, LeaseStoreType.REDIS);
     private final LeadershipLog log = new LeadershipLog(
-            new InstanceIdentity("default", "web-0", "host", "1"),
+            Identities.registered("default", "web-0", "host", "1"),
             SampleRoles.TIMING,
             Optional.empty(),
             splitBrains,

@@ -9,6 +9,7 @@ import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.work.WorkMachine.Progress;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.stores.NeedsServers;
@@ -42,7 +43,7 @@ class FailureTableContractTest implements WorkFailuresContract {
 
     @Test
     void pollAndListOfStandbysIncludeFailuresOfOthers() {
-        register(new InstanceIdentity(LeadershipStoreFixture.GROUP, "failed", "host", "1"))
+        register(Identities.registered(LeadershipStoreFixture.GROUP, "failed", "host", "1"))
                 .failIn(1);
         var reader = database.instance("reader");
 
@@ -58,7 +59,7 @@ class FailureTableContractTest implements WorkFailuresContract {
 
     @Test
     void restartedInstanceInheritsACrashDuringTheWork() {
-        var crashed = register(new InstanceIdentity(LeadershipStoreFixture.GROUP, "crashed", "host", "1"));
+        var crashed = register(Identities.registered(LeadershipStoreFixture.GROUP, "crashed", "host", "1"));
         crashed.work().reportState(WorkState.RUNNING, new Term(1));
         crashed.writeHeartbeat();
         database.execute("""
@@ -67,7 +68,7 @@ class FailureTableContractTest implements WorkFailuresContract {
                 SELECT group_name, 1, 'x/1', instance, hostname, started_at, 'elected', now(), 'expired'
                   FROM instance_metadata
                 """);
-        var next = register(new InstanceIdentity(LeadershipStoreFixture.GROUP, "next", "host", "1"));
+        var next = register(Identities.registered(LeadershipStoreFixture.GROUP, "next", "host", "1"));
         next.writeHeartbeat();
         assertThat(database.rows("SELECT cause FROM work_failures"))
                 .as("it may only be partitioned")
@@ -133,7 +134,7 @@ class FailureTableContractTest implements WorkFailuresContract {
 
     @Override
     public void saveProgress(Progress progress) {
-        var identity = new InstanceIdentity(LeadershipStoreFixture.GROUP, "leader", "host", "1");
+        var identity = Identities.registered(LeadershipStoreFixture.GROUP, "leader", "host", "1");
         TestConnections.use(database.url, connection -> {
             new FailureTable(identity, new Eligibility(() -> 0, _ -> {}, true).backoff())
                     .saveProgress(connection, progress);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.history.GroupSnapshotQuery;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.status.Roles;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
@@ -108,7 +108,7 @@ class FrequentHeartbeatsTest {
     }
 
     private static Instance register(String id) {
-        var identity = new InstanceIdentity(LeadershipStoreFixture.GROUP, id, "host", "1.2.3");
+        var identity = Identities.registered(LeadershipStoreFixture.GROUP, id, "host", "1.2.3");
         var instance = new Instance(store.url, identity, Duration.ofMinutes(30), Duration.ofHours(2));
         assertThat(instance.register()).isPresent();
         return instance;

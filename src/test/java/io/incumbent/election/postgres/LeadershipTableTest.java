@@ -13,7 +13,7 @@ import io.incumbent.election.protocol.TermResponse.Granted;
 import io.incumbent.election.protocol.TermResponse.Rejected;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
@@ -231,7 +231,7 @@ class LeadershipTableTest {
         a.claimOrFail(1);
         var other = new Instance(
                 store.url,
-                new InstanceIdentity("invoices", "c", "host-of-c", "1"),
+                Identities.registered("invoices", "c", "host-of-c", "1"),
                 LeadershipStoreFixture.TTL,
                 Duration.ofSeconds(30));
 

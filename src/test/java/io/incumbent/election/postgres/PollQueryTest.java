@@ -11,7 +11,7 @@ import io.incumbent.election.protocol.Event.Member;
 import io.incumbent.election.store.Poll.Membership;
 import io.incumbent.election.store.Poll.Peers;
 import io.incumbent.election.store.Rank;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.stores.NeedsServers;
 import java.time.Duration;
 import java.util.List;
@@ -225,7 +225,7 @@ class PollQueryTest {
     }
 
     private Instance register(String id, int priority) {
-        var identity = new InstanceIdentity(LeadershipStoreFixture.GROUP, id, "host", "1");
+        var identity = Identities.registered(LeadershipStoreFixture.GROUP, id, "host", "1");
         var instance = new Instance(store.url, identity, Duration.ofMinutes(5), Duration.ofMinutes(30), priority);
         instance.register();
         return instance;

@@ -20,7 +20,7 @@ import io.incumbent.election.store.Unused;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.election.wiring.TestCoordinator;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ChannelListener;
 import io.incumbent.platform.database.connection.FreshConnections;
@@ -136,7 +136,7 @@ class PostgresSubscriptionTest {
                 new ElectionStores(lease, Unused.of(TermStore.class), calls, TIMING.callTimeout()),
                 System::nanoTime,
                 new NotificationDispatcher(
-                        new InstanceIdentity("orders", "b", "host", "1"), received::add, List.of(received::add)));
+                        Identities.registered("orders", "b", "host", "1"), received::add, List.of(received::add)));
     }
 
     private void pollUntilReceived(int count) {

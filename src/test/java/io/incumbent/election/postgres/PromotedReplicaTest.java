@@ -9,7 +9,7 @@ import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.store.LeaseStoreType;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
@@ -122,7 +122,7 @@ class PromotedReplicaTest {
     }
 
     private static Instance withTtl(LeadershipStoreFixture database, String id, Duration ttl) {
-        var identity = new InstanceIdentity(LeadershipStoreFixture.GROUP, id, "host", "1");
+        var identity = Identities.registered(LeadershipStoreFixture.GROUP, id, "host", "1");
         return new Instance(database.url, identity, ttl, Duration.ofSeconds(30));
     }
 }

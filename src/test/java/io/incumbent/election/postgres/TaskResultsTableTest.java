@@ -8,6 +8,7 @@ import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshot.FailingTask;
 import io.incumbent.election.work.TaskResults;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.TestConnections;
@@ -32,7 +33,7 @@ class TaskResultsTableTest {
         private final TaskResults tasks;
 
         Host(String name) {
-            identity = new InstanceIdentity(GROUP, name, name, "1");
+            identity = Identities.registered(GROUP, name, name, "1");
             var instance = new LeadershipStoreFixture.Instance(database.url, identity, TTL, TTL);
             instance.register();
             eligibility = instance.advertisement.eligibility();

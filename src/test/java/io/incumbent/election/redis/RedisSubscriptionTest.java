@@ -9,7 +9,7 @@ import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.redis.client.RedisClients;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.stores.NeedsServers;
@@ -75,7 +75,8 @@ class RedisSubscriptionTest {
                 RedisClients.log(KEYS),
                 TIMING,
                 System::nanoTime,
-                new NotificationDispatcher(new InstanceIdentity("orders", "b-2", "host", "1"), events::add, List.of()));
+                new NotificationDispatcher(
+                        Identities.registered("orders", "b-2", "host", "1"), events::add, List.of()));
         awaitSubscribed();
     }
 

@@ -7,7 +7,7 @@ import io.incumbent.election.TestLeadership;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.routing.RoutingConfig.Mode;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.loop.Loops;
@@ -60,7 +60,7 @@ class ApplicationRoutingTest {
                         "incumbent.kubernetes.application-ports", "http=8081,dns=53/UDP",
                         "incumbent.kubernetes.api-url", api.url().toString(),
                         "incumbent.kubernetes.credentials", directory.toString()));
-        var identity = new InstanceIdentity("orders", "a-1c9e04ab", "a", "1.0");
+        var identity = Identities.registered("orders", "a-1c9e04ab", "a", "1.0");
         var writers = new KubernetesWriters(
                 () -> Mode.ENDPOINTSLICE, config, 8080, true, 9000, true, OptionalInt.of(8081), identity, vertx);
         var loops = new Loops(System::nanoTime, meters);

@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.loop.LeadershipNotifier;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.kubernetes.ApiServer;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.loop.Loop.Work;
@@ -75,8 +75,8 @@ class RoutingLoopTest {
                 leadership,
                 notifier,
                 writer,
-                Optional.of(
-                        new EventRecorder(api.client(), pod, new InstanceIdentity("orders", "a-1c9e04ab", "a", "1.0"))),
+                Optional.of(new EventRecorder(
+                        api.client(), pod, Identities.registered("orders", "a-1c9e04ab", "a", "1.0"))),
                 new RoutingMeters(meters, leadership, List.of(writer)),
                 new Loops(System::nanoTime, meters).create("routing", Work.CALLS_STORES),
                 System::nanoTime,

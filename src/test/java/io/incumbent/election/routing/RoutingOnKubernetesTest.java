@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.incumbent.election.Term;
 import io.incumbent.kubernetes.Cluster;
 import io.incumbent.kubernetes.NeedsCluster;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.kubernetes.KubernetesFailure;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,7 +124,7 @@ class RoutingOnKubernetesTest extends RoutingWriterContract {
     void recordsLeadershipChangesAsPodEvents() {
         var pod = cluster.createPod("a");
         var recorder =
-                new EventRecorder(cluster.client(), pod, new InstanceIdentity("orders", "a-1c9e04ab", "a", "1.0"));
+                new EventRecorder(cluster.client(), pod, Identities.registered("orders", "a-1c9e04ab", "a", "1.0"));
 
         recorder.recordGained(new Term(5));
         recorder.recordLost(new Term(5));

@@ -2,6 +2,7 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.store.Notification;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.InstanceIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -237,7 +238,7 @@ final class Simulation implements AutoCloseable {
      */
     SimulatedInstance startWithCopiedDatabase() {
         addInstance(
-                new InstanceIdentity("group", "copy", "host", "1"), new SimulatedStores(this, newClock(), newClock()));
+                Identities.registered("group", "copy", "host", "1"), new SimulatedStores(this, newClock(), newClock()));
         return instances.getLast();
     }
 
@@ -282,7 +283,7 @@ final class Simulation implements AutoCloseable {
             predecessor.crash();
             instances.remove(predecessor);
             if (parameters.reusedIds()) {
-                addInstance(new InstanceIdentity("group", predecessor.toString(), "host", "1"), stores);
+                addInstance(Identities.registered("group", predecessor.toString(), "host", "1"), stores);
             } else if (restarts.isEnabled()) {
                 restart(predecessor, restarts.pickDirectory(predecessor));
             } else {

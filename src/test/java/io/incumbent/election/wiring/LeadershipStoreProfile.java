@@ -1,5 +1,6 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.stores.PostgresResource;
@@ -74,7 +75,7 @@ public final class LeadershipStoreProfile implements QuarkusTestProfile {
         @Alternative
         @Singleton
         InstanceIdentity identity() {
-            return new InstanceIdentity("orders", "a", "host-of-a", "1.2.3");
+            return Identities.registered("orders", "a", "host-of-a", "1.2.3");
         }
     }
 }

@@ -7,7 +7,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.fence.Fence;
 import io.incumbent.election.fence.FenceMeters;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
@@ -55,7 +55,7 @@ final class StoreOperationsRunner {
     }
 
     private LeadershipStoreFixture.Instance newInstance() {
-        var identity = new InstanceIdentity("orders", "i-" + UUID.randomUUID(), "host", "1.2.3");
+        var identity = Identities.registered("orders", "i-" + UUID.randomUUID(), "host", "1.2.3");
         return new LeadershipStoreFixture.Instance(url, identity, LeadershipStoreFixture.TTL, Duration.ofSeconds(30));
     }
 

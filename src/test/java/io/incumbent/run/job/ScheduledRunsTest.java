@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.Term;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.ProgramEvent.RunsChecked;
@@ -53,8 +53,8 @@ class ScheduledRunsTest {
         var leader = FencedTestLeadership.at(url, "instance" + ++invocations, store.connections());
         var term = leader.acquireLeadership();
         store.execute("UPDATE leadership_history SET hostname = '%s' WHERE term = %s".formatted(host, term));
-        var identity =
-                new InstanceIdentity(store.identity().group(), leader.identity().instance(), host, "test");
+        var identity = Identities.registered(
+                store.identity().group(), leader.identity().instance(), host, "test");
         var log = new RunLog(
                 leader,
                 store.connections(),

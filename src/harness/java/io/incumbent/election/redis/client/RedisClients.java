@@ -6,7 +6,7 @@ import io.incumbent.election.redis.RedisRecordLog;
 import io.incumbent.election.redis.ReplicaCounter;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.SyncMeters;
-import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.logging.LogRateLimiter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quarkus.runtime.configuration.DurationConverter;
@@ -98,7 +98,7 @@ public final class RedisClients {
     }
 
     private static RedisRecordLog log(RedisKeys keys, String databaseId) {
-        var identity = new InstanceIdentity("orders", "instance-of-a-test", "host", "1");
+        var identity = Identities.registered("orders", "instance-of-a-test", "host", "1");
         return new RedisRecordLog(
                 identity, keys, () -> databaseId, new LogRateLimiter(Duration.ofMinutes(1), System::nanoTime));
     }

@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.schema;
 
+import io.incumbent.platform.config.Identities;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
@@ -44,11 +45,12 @@ final class SetupRun implements AutoCloseable {
 
     static SetupRun start(Plan plan, String url, String user, String instance) {
         return start(
-                plan, dataSource(url, user), user, new InstanceIdentity("orders", instance, "here", DEFAULT_VERSION));
+                plan, dataSource(url, user), user, Identities.registered("orders", instance, "here", DEFAULT_VERSION));
     }
 
     static SetupRun start(Plan plan, DataSource source) {
-        return start(plan, source, PostgresServer.USER, new InstanceIdentity("orders", "run", "here", DEFAULT_VERSION));
+        return start(
+                plan, source, PostgresServer.USER, Identities.registered("orders", "run", "here", DEFAULT_VERSION));
     }
 
     /** Like {@link #start(Plan, String)}, but runs as the given program version. */
@@ -57,7 +59,7 @@ final class SetupRun implements AutoCloseable {
                 plan,
                 dataSource(url, PostgresServer.USER),
                 PostgresServer.USER,
-                new InstanceIdentity("orders", "run-00000001", "here", version));
+                Identities.registered("orders", "run-00000001", "here", version));
     }
 
     private static SetupRun start(Plan plan, DataSource source, String user, InstanceIdentity identity) {

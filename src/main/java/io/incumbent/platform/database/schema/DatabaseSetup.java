@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.apache.commons.lang3.function.FailableRunnable;
 import org.flywaydb.core.api.configuration.Configuration;
 
 /**
@@ -37,17 +38,13 @@ public final class DatabaseSetup implements DatabaseReadiness {
 
     private static final Duration SHORT_BACKOFF = Duration.ofSeconds(2);
 
-    /** Fails if the traffic pool cannot connect. The setup's own connection may use another URL, and still work. */
-    @FunctionalInterface
-    interface PoolProbe {
-        void check() throws SQLException;
-    }
-
     private final SchemaConfig config;
     private final LockTimeouts lockTimeouts;
     private final RunMode runMode;
     private final FreshConnections directConnections;
-    private final PoolProbe trafficPoolProbe;
+    /** Fails if the traffic pool cannot connect. The setup's own connection may use another URL, and still work. */
+    private final FailableRunnable<SQLException> trafficPoolProbe;
+
     private final SetupSteps steps;
     private final DatabaseErrorMessage errorMessage;
     private final Ticker ticker;
@@ -66,7 +63,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
             LockTimeouts lockTimeouts,
             RunMode runMode,
             FreshConnections directConnections,
-            PoolProbe trafficPoolProbe,
+            FailableRunnable<SQLException> trafficPoolProbe,
             Configuration migrations,
             DatabaseErrorMessage errorMessage,
             InstanceIdentity identity,
@@ -176,7 +173,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
     /** Returns why the attempt failed, or empty if the database is ready. */
     private Optional<Problem> attemptSetup(Duration lockTimeout) throws InterruptedException {
         try (var connection = directConnections.open()) {
-            trafficPoolProbe.check();
+            trafficPoolProbe.run();
             SetupSteps.PollWait pollWait = delay -> !isPastDeadline() && !awaitStop(delay);
             return steps.run(connection, lockTimeout, pollWait).map(Problem::permanent);
         } catch (SetupException e) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import org.apache.commons.lang3.function.FailableConsumer;
 import org.apache.commons.lang3.function.FailableFunction;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
@@ -39,13 +40,8 @@ public final class Sql {
         T read(ResultSet row) throws SQLException;
     }
 
-    @FunctionalInterface
-    public interface RowConsumer {
-        void accept(ResultSet row) throws SQLException;
-    }
-
     /** Receives the rows of one statement in a round trip. {@code position} is its index, counting from zero. */
-    record Listener(int position, RowConsumer rows) {}
+    record Listener(int position, FailableConsumer<ResultSet, SQLException> rows) {}
 
     @FunctionalInterface
     public interface ColumnExtractor<T> {

@@ -3,6 +3,7 @@ package io.incumbent.platform.database.sql;
 import io.incumbent.platform.config.Resources;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import org.apache.commons.lang3.function.FailableConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,7 +119,7 @@ public final class SqlStatement {
      * Returns a copy that passes the rows of its last statement to the consumer, even if other statements are appended.
      * That happens once the whole round trip has succeeded, in {@link #query} or {@link #run}.
      */
-    public SqlStatement onEachRow(Sql.RowConsumer consumer) {
+    public SqlStatement onEachRow(FailableConsumer<ResultSet, SQLException> consumer) {
         var all = new ArrayList<>(listeners);
         all.add(new Sql.Listener(sql.statementCount() - 1, consumer));
         return new SqlStatement(sql, values, options, all);
