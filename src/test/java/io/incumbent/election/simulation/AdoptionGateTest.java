@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests in virtual time that no work starts beside a pod without Incumbent, and that later elections need no API. */
 @Tag("simulation")
+@Extended
 class AdoptionGateTest {
 
     private static final String GATE = "election/routing/AdoptionGate";
@@ -155,7 +156,6 @@ class AdoptionGateTest {
     }
 
     @TestFactory
-    @Extended
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
         return new MutatedCore(MUTANTS, directory).detectionsByTestsOf(AdoptionGateTest.class);
     }

@@ -12,6 +12,14 @@ import org.junit.jupiter.api.Test;
 class ElectionSimulationTest {
 
     @Test
+    void firstSeedOfEachScenarioPasses() {
+        var runs = Scenario.ALL.stream().flatMap(it -> it.runs(0, 1));
+
+        assertThat(runs.flatMap(run -> run.failure(PlantedBug.NONE, new Tally())))
+                .isEmpty();
+    }
+
+    @Test
     @Extended
     void fixedSetPassesAndReachesEverySituation() {
         var tally = new Tally();
@@ -23,9 +31,10 @@ class ElectionSimulationTest {
         assertThat(tally.overusedExemptions()).isEmpty();
     }
 
-    /** Runs each scenario at least once. Runs must be deterministic, so that a seed reproduces a failure. */
+    /** Runs must be deterministic so that a failure can be reproduced from its seed. */
     @Test
-    void firstSeedsPassAndRepeatExactly() {
+    @Extended
+    void sameSeedProducesSameRun() {
         Scenario.ALL.stream()
                 .flatMap(it -> it.runs(0, Math.ceilDiv(it.seeds(), 25)))
                 .forEach(run -> assertThat(fingerprint(run)).isEqualTo(fingerprint(run)));

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests in virtual time that leadership stays where it is wanted. The first instance starts as the leader. */
 @Tag("simulation")
+@Extended
 class PrecedenceTest {
 
     private static final int SEEDS = 10;
@@ -119,7 +120,6 @@ class PrecedenceTest {
             InvariantViolation.Invariant.P6_LEADER_AVAILABLE);
 
     @Test
-    @Extended
     void detectsWaitThatRestartsAfterEachFailedBid(@TempDir Path directory) throws Exception {
         new MutatedCore(List.of(RESTARTS_WAIT), directory).assertDetected(RESTARTS_WAIT, PrecedenceTest.class);
     }

@@ -2,6 +2,7 @@ package io.incumbent.election.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.Slice;
 import io.incumbent.cli.smoke.SimulatedUpgradeHook;
 import io.incumbent.cli.smoke.SimulatedUpgradeHook.Result;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the problems behind {@code groups --check}, the metric and the upgrade hook must agree with where the work runs.
  */
 @Tag("simulation")
+@Extended
 class WorkMatrixTest {
 
     /** Covers three slow failures, and the recovery from them. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.RedisServer;
@@ -26,6 +27,7 @@ import redis.clients.jedis.Jedis;
 
 /** Verifies that the client does not depend on a Redis Cluster node that does not hold the lease. */
 @NeedsServers
+@Extended
 class ClusterClientTest {
 
     private final Vertx vertx = Vertx.vertx();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisSentinel;
@@ -34,6 +35,7 @@ import redis.clients.jedis.params.ClientKillParams;
 
 /** Tests the supported forms of a Sentinel address, and Sentinels that do not respond. */
 @NeedsServers
+@Extended
 class SentinelClientTest {
 
     private static final String PASSWORD = "p@ss:/$1";

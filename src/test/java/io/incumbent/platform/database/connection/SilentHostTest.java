@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.database.driver.LoginDriver;
 import io.incumbent.stores.DriverSocketFactory;
 import io.incumbent.stores.NeedsServers;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * second host.
  */
 @NeedsServers
+@Extended
 class SilentHostTest {
 
     @Execution(ExecutionMode.CONCURRENT)

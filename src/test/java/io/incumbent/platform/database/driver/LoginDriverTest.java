@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.PoolerCheck;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Logs in to a real server with each kind of URL, credential source and TLS file. */
 @NeedsServers
 @NeedsOpenssl
+@Extended
 class LoginDriverTest {
 
     private static final String JDBC = "jdbc:postgresql://HOST/postgres?";

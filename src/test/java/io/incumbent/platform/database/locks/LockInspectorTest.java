@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.stores.AdministratorSetup;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits of the group's own transactions, and which backends must never be terminated. */
 @NeedsServers
+@Extended
 class LockInspectorTest extends InspectorFixture {
 
     @Test

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests schema migration and validation against a real PostgreSQL server. */
 @Timeout(120)
 @NeedsServers
-@Extended
 class DatabaseSetupTest {
 
     /** Creates a table that a migration also creates. Leaving this statement uncommitted blocks that migration. */
@@ -97,6 +96,7 @@ class DatabaseSetupTest {
     }
 
     @Test
+    @Extended
     void upgradeFromFirstReleaseMatchesFreshSchema() {
         var url = ReleasedDatabase.restore(server, "a50987a");
         try (var waiting = SetupRun.start(SetupRun.EXTERNALLY_MIGRATED, url);
@@ -143,6 +143,7 @@ class DatabaseSetupTest {
     }
 
     @Test
+    @Extended
     void waitsForSchemaLockUntilHolderDies() throws SQLException {
         var url = server.newDatabase();
         try (var holder = holdSchemaLock(url);
@@ -160,6 +161,7 @@ class DatabaseSetupTest {
 
     /** The waiter repeats its statements. The search path stays the same, so the driver keeps them cached. */
     @Test
+    @Extended
     void terminatesSilentLockHolderAndMigratesInSameAttempt() throws SQLException {
         var url = server.newDatabase();
         Flyway.configure()
@@ -195,6 +197,7 @@ class DatabaseSetupTest {
     }
 
     @Test
+    @Extended
     void retriesFailedMigrationAfterRollback() {
         var url = server.newDatabase();
         PostgresServer.execute(
@@ -232,6 +235,7 @@ class DatabaseSetupTest {
     }
 
     @Test
+    @Extended
     void externalModeWaitsForSchemaWithoutCreatingIt() {
         var url = server.newDatabase();
         try (var run = SetupRun.start(SetupRun.EXTERNALLY_MIGRATED, url)) {
@@ -250,6 +254,7 @@ class DatabaseSetupTest {
     }
 
     @Test
+    @Extended
     void reportsSchemaDriftUntilRepaired() {
         var url = newMigratedDatabase();
         PostgresServer.execute(
@@ -269,6 +274,7 @@ class DatabaseSetupTest {
     }
 
     @Test
+    @Extended
     void listsEachMissingPrivilege() {
         var url = newMigratedDatabase();
         PostgresServer.execute(
@@ -323,6 +329,7 @@ class DatabaseSetupTest {
     }
 
     @Test
+    @Extended
     void allSetupsRecoverFromServerRestartDuringMigration() throws SQLException {
         var url = server.newDatabase();
         var blocker = executeUncommitted(url, CREATE_CONFLICTING_TABLE);
