@@ -5,6 +5,7 @@ import static io.incumbent.api.http.Requests.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.wiring.LeaderProfile;
 import io.incumbent.monitoring.Dashboard;
 import io.incumbent.monitoring.Dashboard.Query;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @TestProfile(LeaderProfile.class)
 @Timeout(180)
 @NeedsServers
+@Extended
 class DashboardMetricsTest {
 
     /** The labels that Prometheus adds. */

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 @TestProfile(LeaderProfile.class)
 @Timeout(180)
 @NeedsServers
+@Extended
 class MetricsDocumentTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -137,7 +138,6 @@ class MetricsDocumentTest {
 
     /** Scrapes must not query the stores. Otherwise, the 50 scrapes would block and the test would time out. */
     @Test
-    @Extended
     void scrapeSucceedsWhileStoresAreDown() {
         postgres.pause();
         try {

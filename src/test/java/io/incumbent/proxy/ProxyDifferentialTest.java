@@ -3,6 +3,7 @@ package io.incumbent.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.incumbent.Extended;
 import io.incumbent.Slice;
 import io.incumbent.proxy.ScriptedExchange.Kind;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * application must receive the same on each route. Seeds run concurrently, and must not affect each other.
  */
 @Timeout(900)
+@Extended
 class ProxyDifferentialTest {
 
     private static final int SLICES = 30;

@@ -11,6 +11,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.check.Result;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.store.LeaseStoreType;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.Driver;
 
 @NeedsServers
+@Extended
 class PostgresChecksTest {
 
     private static final String INSERT_INSTANCE = """

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.TermResponse;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @NeedsServers
+@Extended
 class ClaimRaceTest {
 
     private static LeadershipStoreFixture store;

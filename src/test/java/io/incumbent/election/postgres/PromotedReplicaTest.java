@@ -3,6 +3,7 @@ package io.incumbent.election.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The parts of the promotion rule that depend on a real server. {@link PromotionContract} has the others. */
 @NeedsServers
+@Extended
 class PromotedReplicaTest {
     private static final Term FIRST = new Term(1);
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * failback is enabled, so that every other rule would prefer it.
  */
 @Tag("simulation")
+@Extended
 class InstanceWithoutWorkTest {
 
     /** The violation of each mutant names the test that must detect it. */
@@ -196,7 +197,6 @@ class InstanceWithoutWorkTest {
     }
 
     @Test
-    @Extended
     void workRunsAgainAfterRandomFaults() {
         var scenario = Scenario.named("work-swarm");
         for (long seed = 0; seed < 60; seed++) {
@@ -223,7 +223,6 @@ class InstanceWithoutWorkTest {
     }
 
     @TestFactory
-    @Extended
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
         return new MutatedCore(MUTANTS, directory).detectionsByTestsOf(InstanceWithoutWorkTest.class);
     }

@@ -2,6 +2,7 @@ package io.incumbent.election.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.status.GroupStatus;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests in virtual time, with the default timings, when the status stops and resumes counting a standby. */
 @Tag("simulation")
+@Extended
 class StoreErrorTest {
     private static final int SEEDS = 10;
     private static final Duration RENEW_INTERVAL = Setup.TIMING.renewInterval();

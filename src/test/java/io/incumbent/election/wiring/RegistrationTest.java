@@ -3,6 +3,7 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 /** Verifies that an instance does not bid until it has registered a unique ID. */
 @Timeout(120)
 @NeedsServers
+@Extended
 class RegistrationTest {
 
     private static final long SEED = 42;

@@ -3,6 +3,7 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.loop.SplitBrainLog;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests split-brain detection with real coordinators, both when the stores disagree and when they are consistent. */
 @NeedsServers
+@Extended
 class SplitBrainOnRealStoresTest {
 
     private static final String UPSERT_FOREIGN_LEADER = """

@@ -3,6 +3,7 @@ package io.incumbent.platform.probe;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.network.ServerAddress;
 import io.incumbent.stores.NeedsServers;
 import io.vertx.core.Vertx;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Plays the application on a plain socket, which shows when the client closes the connection. */
 @NeedsServers
 @Timeout(120)
+@Extended
 class ProbeClientTest {
 
     /** A check that waits this long exceeds the time limit of the test. */

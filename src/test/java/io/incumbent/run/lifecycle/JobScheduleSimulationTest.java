@@ -2,6 +2,7 @@ package io.incumbent.run.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.run.lifecycle.JobScheduleSimulation.Bug;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that {@code --expect-every} neither repeats nor loses a scheduled run. */
 @Tag("simulation")
+@Extended
 class JobScheduleSimulationTest {
 
     private static final int SEEDS = 1_000;

@@ -3,6 +3,7 @@ package io.incumbent.run.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.Extended;
 import java.util.HashSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * completes only if its run has succeeded.
  */
 @Tag("simulation")
+@Extended
 class JobSimulationTest {
 
     private static final int SEEDS = 1_500;

@@ -2,6 +2,7 @@ package io.incumbent.webhook.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.logging.LogCapture;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @NeedsServers
+@Extended
 class RetentionTest {
 
     private String url = "";

@@ -4,6 +4,7 @@ import static io.incumbent.stores.AdministratorSetup.APPLICATION;
 import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.NeedsServers;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when someone else's transaction is in the group's way, and what it costs to find out. */
 @NeedsServers
+@Extended
 class BlockersTest extends InspectorFixture {
 
     @Test

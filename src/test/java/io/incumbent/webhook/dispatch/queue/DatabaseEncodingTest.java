@@ -3,6 +3,7 @@ package io.incumbent.webhook.dispatch.queue;
 import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.Outcome.Completed;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies that every kind of outcome is recorded, whatever its text and the encoding of the database. */
 @Timeout(120)
 @NeedsServers
+@Extended
 class DatabaseEncodingTest {
 
     private static final Duration LEASE = Duration.ofMinutes(10);

@@ -4,6 +4,7 @@ import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.ALL;
 import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Settlement;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 @NeedsServers
+@Extended
 class OutcomeConditionsTest {
 
     private static final Duration LEASE = Duration.ofSeconds(15);

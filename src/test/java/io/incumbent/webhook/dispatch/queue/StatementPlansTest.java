@@ -3,6 +3,7 @@ package io.incumbent.webhook.dispatch.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * collected when no signals were claimed, when only another group had signals, or when the queue was nearly empty.
  */
 @NeedsServers
+@Extended
 class StatementPlansTest {
 
     /**

@@ -4,6 +4,7 @@ import static io.incumbent.webhook.intake.buffer.AlertInstances.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.Seeds;
 import io.incumbent.Slice;
 import io.incumbent.election.wiring.FenceHold.Point;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the recognition of retries from a custom sender that has no idempotency key and no schedule. */
 @NeedsServers
+@Extended
 class RetriedRequestsTest {
     private static final Map<String, String> SOURCES = Map.of("default.scheme", "none", "default.headers", "X-Name");
 

@@ -5,6 +5,7 @@ import static io.incumbent.webhook.intake.buffer.AlertInstances.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.wiring.FenceHold.Point;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests alerts and resends that are spread over the outage buffers of two instances. */
 @NeedsServers
+@Extended
 class SeveralBuffersTest {
     @AutoClose
     private final AlertInstances group =
