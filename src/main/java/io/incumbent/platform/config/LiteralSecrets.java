@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * a trailing line break as part of the value.
  *
  * <p>Addresses are covered too, because they may contain a password. Expressions that can be resolved still work in
- * any address, and in secrets from configuration files. In free text, only <code>${</code> is special. This
- * class is registered in {@code META-INF/services}.
+ * any address, and in secrets from configuration files. Free text is literal too, except for <code>${</code> in a
+ * properties file. This class is registered in {@code META-INF/services}.
  */
 @Priority(3250) // Runs after the profile interceptor (3200) and before the expression interceptor (3300).
 public final class LiteralSecrets implements ConfigSourceInterceptor {
@@ -35,7 +35,7 @@ public final class LiteralSecrets implements ConfigSourceInterceptor {
     private static final Pattern ADDRESS_KEY =
             Pattern.compile("(incumbent|quarkus)\\..*(url|hosts|username)(\\[\\d+])?");
 
-    /** Matches the sources whose secrets never contain expressions: environment variables and system properties. */
+    /** Matches the sources that are read literally: environment variables, .env files and system properties. */
     private static final Pattern LITERAL_SOURCE = Pattern.compile("(EnvConfigSource|SysPropConfigSource).*");
 
     /** Matches a dollar sign, and captures the property name if the sign starts an expression. */
@@ -56,16 +56,19 @@ public final class LiteralSecrets implements ConfigSourceInterceptor {
             return value;
         }
         boolean isSecret = SECRET_KEY.matcher(name).matches();
-        if (!isSecret && SettingNames.isFreeText(name)) {
-            return value.withValue(value.getValue().replaceAll("\\$(?!\\{)", "\\\\$0")); // Keeps $$ as it is.
+        boolean isFromLiteralSource = LITERAL_SOURCE
+                .matcher(String.valueOf(value.getConfigSourceName()))
+                .matches();
+        if (!isSecret && name.startsWith("incumbent.") && SettingNames.isFreeText(name)) {
+            var literalDollarSign = isFromLiteralSource ? "\\$" : "\\$(?!\\{)";
+            return value.withValue(value.getValue().replaceAll(literalDollarSign, "\\\\$0"));
         }
         if (!isSecret && !ADDRESS_KEY.matcher(name).matches()) {
             return value;
         }
 
         var text = StringUtils.chomp(value.getValue());
-        var source = String.valueOf(value.getConfigSourceName());
-        if (isSecret && LITERAL_SOURCE.matcher(source).matches()) {
+        if (isSecret && isFromLiteralSource) {
             return value.withValue(escapeEverything(name, text));
         }
         return value.withValue(escapeUnknownExpressions(context, text));

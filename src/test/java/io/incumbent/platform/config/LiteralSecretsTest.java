@@ -96,10 +96,13 @@ class LiteralSecretsTest {
     }
 
     @Test
-    void keepsDollarSignsInFreeText() {
-        var config = config(Map.of("INCUMBENT_SCHEDULES_REPORT_BODY", "$$ $5 ${POD} \\${POD} $", "POD", "p"), Map.of());
+    void expandsFreeTextOnlyInPropertiesFile() {
+        var text = "$$ $5 ${POD} \\${POD} $";
+        var config = config(
+                Map.of("INCUMBENT_SCHEDULES_A_BODY", text, "POD", "p"), Map.of("incumbent.schedules.b.body", text));
 
-        assertThat(value(config, "incumbent.schedules.report.body")).isEqualTo("$$ $5 p ${POD} $");
+        assertThat(value(config, "incumbent.schedules.a.body")).isEqualTo(text);
+        assertThat(value(config, "incumbent.schedules.b.body")).isEqualTo("$$ $5 p ${POD} $");
     }
 
     @Test
