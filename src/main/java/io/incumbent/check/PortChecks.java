@@ -1,5 +1,8 @@
 package io.incumbent.check;
 
+import static io.quarkus.vertx.http.runtime.options.HttpServerOptionsUtils.applyCommonOptions;
+import static io.quarkus.vertx.http.runtime.options.HttpServerOptionsUtils.applyCommonOptionsForManagementInterface;
+
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.cli.http.HttpResult;
 import io.incumbent.cli.http.InstanceTls;
@@ -9,6 +12,12 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.tls.ServerTls;
 import io.incumbent.proxy.ProxyBeans;
 import io.quarkus.runtime.configuration.ConfigurationException;
+import io.quarkus.vertx.http.runtime.VertxHttpBuildTimeConfig;
+import io.quarkus.vertx.http.runtime.VertxHttpConfig;
+import io.quarkus.vertx.http.runtime.management.ManagementConfig;
+import io.quarkus.vertx.http.runtime.management.ManagementInterfaceBuildTimeConfig;
+import io.smallrye.config.SmallRyeConfig;
+import io.vertx.core.http.HttpServerOptions;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,7 +44,7 @@ public class PortChecks {
     private static final String PROXY = "incumbent.proxy";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final Config config;
+    private final SmallRyeConfig config;
     private final InstanceIdentity identity;
     private final ServerTls tls;
     private final ProxyBeans proxy;
@@ -43,7 +52,7 @@ public class PortChecks {
     /** A port that an instance listens on. {@code server} is the prefix of the server's settings. */
     private record Endpoint(String name, String server, String key, int defaultPort, boolean tls) {}
 
-    PortChecks(Config config, InstanceIdentity identity, ServerTls tls, ProxyBeans proxy) {
+    PortChecks(SmallRyeConfig config, InstanceIdentity identity, ServerTls tls, ProxyBeans proxy) {
         this.proxy = proxy;
         this.tls = tls;
         this.config = config;
@@ -104,7 +113,11 @@ public class PortChecks {
     private Result tryBind(Endpoint endpoint) {
         var host = setting(endpoint.server() + ".host").orElse("0.0.0.0");
         try {
+            applyServerOptions(endpoint.server());
             bind(host, 0);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return Result.ofError(
+                    endpoint.name(), e, "Correct the limits and timeouts in " + endpoint.server() + ".*.");
         } catch (IOException e) {
             return Result.failed(
                     endpoint.name(),
@@ -132,6 +145,19 @@ public class PortChecks {
                                     .formatted(host, port, e.getMessage()),
                             "Set %s to a free port, and check %s.host. `incumbent run` without --http needs no port."
                                     .formatted(endpoint.key(), endpoint.server())));
+        }
+    }
+
+    /** Converts the settings of a server as Quarkus does when it starts to listen, which validates them. */
+    private void applyServerOptions(String server) {
+        var options = new HttpServerOptions();
+        if (server.equals(HTTP)) {
+            var buildTime = config.getConfigMapping(VertxHttpBuildTimeConfig.class);
+            applyCommonOptions(options, buildTime, config.getConfigMapping(VertxHttpConfig.class), List.of());
+        } else if (server.equals(MANAGEMENT)) {
+            var buildTime = config.getConfigMapping(ManagementInterfaceBuildTimeConfig.class);
+            var management = config.getConfigMapping(ManagementConfig.class);
+            applyCommonOptionsForManagementInterface(options, buildTime, management, List.of());
         }
     }
 

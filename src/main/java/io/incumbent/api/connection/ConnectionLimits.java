@@ -59,9 +59,7 @@ class ConnectionLimits {
             HttpConfig config,
             @ConfigProperty(name = "quarkus.http.port", defaultValue = "8080") int mainPort,
             @ConfigProperty(name = "quarkus.management.port", defaultValue = "9000") int managementPort,
-            @ConfigProperty(name = "quarkus.http.io-threads") int ioThreads,
             MeterRegistry registry) {
-        ConfigRules.requireAtLeast("quarkus.http.io-threads", ioThreads, 1, /* example= */ 1);
         // The last three arguments of each check are the minimum, the maximum, and an example for the error message.
         ConfigRules.requireBetween("quarkus.http.port", mainPort, 0, MAX_PORT, 8080);
         ConfigRules.requireBetween("quarkus.management.port", managementPort, 0, MAX_PORT, 9000);

@@ -52,7 +52,21 @@ public class ServerTls {
                     + " certificate. Set quarkus.http.ssl.certificate.files and"
                     + " quarkus.http.ssl.certificate.key-files.");
         }
+        if (hasCertificate && http.sslPort() > 0) {
+            requireOtherPort("quarkus.management.port", http.sslPort());
+            requireOtherPort("incumbent.proxy.port", http.sslPort());
+            if (http.insecureRequests().orElse(InsecureRequests.ENABLED) != InsecureRequests.DISABLED) {
+                requireOtherPort("quarkus.http.port", http.sslPort());
+            }
+        }
         return hasCertificate;
+    }
+
+    private void requireOtherPort(String key, int httpsPort) {
+        if (config.getOptionalValue(key, Integer.class).orElse(0) == httpsPort) {
+            throw new ConfigurationException(
+                    "quarkus.http.ssl-port and " + key + " are both " + httpsPort + ". Use two different ports.");
+        }
     }
 
     /** Like {@link #loadForApi}, for the management interface. */

@@ -23,7 +23,7 @@ class ConnectionLimitsTest {
     void rejectsInvalidPorts(int mainPort, int managementPort, String expectedMessage) {
         var config = TestConfig.of(HttpConfig.class, Map.of());
 
-        assertThatThrownBy(() -> new ConnectionLimits(config, mainPort, managementPort, 1, new SimpleMeterRegistry()))
+        assertThatThrownBy(() -> new ConnectionLimits(config, mainPort, managementPort, new SimpleMeterRegistry()))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(expectedMessage);
     }

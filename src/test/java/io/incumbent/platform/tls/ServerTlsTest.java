@@ -37,7 +37,8 @@ class ServerTlsTest {
 
     @Test
     void reportsWhetherEachServerHasCertificate() {
-        var tls = tls("SSL.files=CERT SSL.key-files=KEY quarkus.http.insecure-requests=disabled");
+        var tls = tls("SSL.files=CERT SSL.key-files=KEY quarkus.http.insecure-requests=disabled"
+                + " quarkus.http.ssl-port=8080");
         assertThat(tls.loadForApi()).isTrue();
         assertThat(tls.loadForManagement()).isFalse();
     }
@@ -48,6 +49,9 @@ class ServerTlsTest {
             SSL.files=CERT                                         | must specify the key files
             SSL.files=CERT SSL.key-files=CERT                      | BEGIN PRIVATE KEY
             SSL.files=CERT SSL.key-files=KEY SSL.reload-period=5s  | reload-period is 5s
+            SSL.files=CERT SSL.key-files=KEY quarkus.http.ssl-port=9000 | quarkus.management.port are both 9000
+            SSL.files=CERT SSL.key-files=KEY quarkus.http.ssl-port=8080 | quarkus.http.port are both 8080
+            SSL.files=CERT SSL.key-files=KEY incumbent.proxy.port=8443  | incumbent.proxy.port are both 8443
             quarkus.http.insecure-requests=disabled                | there is no certificate
             quarkus.http.tls-configuration-name=web                | no quarkus.tls.web.* settings
             quarkus.http.ssl.certificate.files=CERT                | ; files: [

@@ -169,11 +169,23 @@ class CheckCommandTest {
             assertThat(fields(new JsonObject(run(cluster, samePorts, 1, command)), "checks", "name", "status"))
                     .contains("config.files warning", "port.http failed", "port.proxy failed", "routing failed");
 
+            var limits = Map.of(
+                    "QUARKUS_HTTP_IDLE_TIMEOUT",
+                    "30d",
+                    "QUARKUS_MANAGEMENT_LIMITS_MAX_HEADER_SIZE",
+                    "10G",
+                    "QUARKUS_HTTP_HOST",
+                    "127.0.0.1");
+            assertThat(fields(new JsonObject(run(cluster, limits, 1, "check", "--json")), "checks", "name", "status"))
+                    .contains("port.http failed", "port.management failed");
+
             var invalid = Map.of(
                     "quarkus.log.console.level",
                     "loud",
                     "quarkus.log.console.format",
                     "%Z%",
+                    "quarkus.http.accept-backlog",
+                    "-5",
                     "quarkus.http.io-threads",
                     "0");
             for (var setting : invalid.entrySet()) {
