@@ -1,5 +1,7 @@
 package io.incumbent.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.incumbent.webhook.signal.SignalBody;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -73,6 +75,10 @@ public final class HttpReceiver implements AutoCloseable {
      */
     public record Request(
             long order, long receivedAt, String path, Map<String, List<String>> headers, SignalBody body) {
+
+        public String text() {
+            return new String(body.bytes(), UTF_8);
+        }
 
         public Optional<String> header(String name) {
             return headers.getOrDefault(name, List.of()).stream().findFirst();

@@ -29,11 +29,11 @@ public record Report(List<Setting> settings, List<Result> results) {
                 .orElse(1);
         var row = "  %-7s  %-" + width + "s  %s\n";
         for (var result : results) {
-            text.append(row.formatted(result.status().label(), result.name(), clean(result.message())));
+            text.append(row.formatted(result.status().code(), result.name(), clean(result.message())));
             result.fix().ifPresent(fix -> text.append(row.formatted("", "", "Fix: " + clean(fix))));
         }
         var summary = Stream.of(Status.values())
-                .map(status -> status.label() + ": " + count(status))
+                .map(status -> status.code() + ": " + count(status))
                 .collect(Collectors.joining(", "));
         return text.append("\n").append(summary).append("\n").toString();
     }
@@ -42,7 +42,7 @@ public record Report(List<Setting> settings, List<Result> results) {
         var checks = new JsonArray();
         results.forEach(result -> checks.add(new JsonObject()
                 .put("name", result.name())
-                .put("status", result.status().label())
+                .put("status", result.status().code())
                 .put("message", clean(result.message()))
                 .put("fix", result.fix().map(Report::clean).orElse(null))));
         var values = new JsonArray();
@@ -55,7 +55,7 @@ public record Report(List<Setting> settings, List<Result> results) {
                 .findFirst()
                 .orElse(Status.OK);
         return new JsonObject()
-                .put("status", worst.label())
+                .put("status", worst.code())
                 .put("checks", checks)
                 .put("settings", values);
     }

@@ -1,8 +1,8 @@
 package io.incumbent.check;
 
+import io.incumbent.platform.logging.Coded;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.LogMessage;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -20,17 +20,13 @@ public record Result(String name, Status status, String message, Optional<String
     private static final Pattern END_OF_SENTENCE = Pattern.compile("(?<=\\.) (?=[A-Z])");
     private static final String DEFAULT_FIX = "See docs/operations/production-checklist.md.";
 
-    public enum Status {
+    public enum Status implements Coded {
         OK,
         /** An instance would work, but with a risk or a limitation. */
         WARNING,
         /** An instance would not start, become the leader, or deliver signals. */
         FAILED,
-        SKIPPED;
-
-        String label() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        SKIPPED
     }
 
     public static Result ok(String name, String message) {

@@ -1,9 +1,9 @@
 package io.incumbent.election;
 
-import java.util.Locale;
+import io.incumbent.platform.logging.Coded;
 
 /** The reason why a term ended. */
-public enum EndReason {
+public enum EndReason implements Coded {
     /** An operator, or the application, asked the leader to step down. */
     STEPPED_DOWN,
     /** The leader's application was unhealthy and a standby was available. */
@@ -30,10 +30,5 @@ public enum EndReason {
     /** Redis and PostgreSQL disagreed about which instance was the leader. */
     SPLIT_BRAIN,
     /** The term was granted but failed verification, so no instance ever acted as its leader. */
-    UNVERIFIED;
-
-    /** Returns the value that is stored in the leadership history. */
-    public String key() {
-        return name().toLowerCase(Locale.ROOT);
-    }
+    UNVERIFIED
 }

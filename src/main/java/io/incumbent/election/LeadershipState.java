@@ -1,5 +1,6 @@
 package io.incumbent.election;
 
+import io.incumbent.platform.logging.Coded;
 import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,7 +92,7 @@ public record LeadershipState(
     }
 
     /** The role as reported by the API and the health probes. */
-    public enum PublicRole {
+    public enum PublicRole implements Coded {
         LEADER,
         FOLLOWER,
         CANDIDATE,

@@ -1,11 +1,11 @@
 package io.incumbent.election;
 
+import io.incumbent.platform.logging.Coded;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 
 /** What an instance is configured to run while it is the leader. */
-public enum WorkKind {
+public enum WorkKind implements Coded {
     /** A long-running program of {@code incumbent run}. */
     PROGRAM,
 
@@ -26,14 +26,9 @@ public enum WorkKind {
         return this == PROGRAM || this == SESSION;
     }
 
-    /** Returns the value that is stored in PostgreSQL. */
-    public String key() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
-    public static WorkKind ofKey(Optional<String> key) {
+    public static WorkKind ofCode(Optional<String> code) {
         return Arrays.stream(values())
-                .filter(kind -> key.equals(Optional.of(kind.key())))
+                .filter(kind -> code.equals(Optional.of(kind.code())))
                 .findFirst()
                 .orElse(UNKNOWN);
     }

@@ -1,9 +1,9 @@
 package io.incumbent.election;
 
-import java.util.Locale;
+import io.incumbent.platform.logging.Coded;
 
 /** What the work of an instance is doing. */
-public enum WorkState {
+public enum WorkState implements Coded {
     /** The work has been started, but is not ready for requests. */
     STARTING,
     RUNNING,
@@ -18,10 +18,5 @@ public enum WorkState {
     /** Returns whether the work has been started and is not about to end. */
     public boolean isActive() {
         return this != STOPPING && this != STOPPED;
-    }
-
-    /** Returns the value that is stored in PostgreSQL. */
-    public String key() {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -17,7 +17,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quarkus.runtime.Startup;
 import jakarta.inject.Singleton;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -51,14 +50,14 @@ class StateMeters {
         }
         reachableGauge("postgres", state -> state.stores().postgresql());
         for (var role : PublicRole.values()) {
-            booleanGauge("incumbent.role", state -> Optional.of(state.role() == role), "role", label(role));
+            booleanGauge("incumbent.role", state -> Optional.of(state.role() == role), "role", role.code());
         }
         for (var databaseState : DatabaseState.values()) {
             booleanGauge(
                     "incumbent.database.state",
                     _ -> Optional.of(database.status().state() == databaseState),
                     "state",
-                    label(databaseState));
+                    databaseState.code());
         }
         gauge("incumbent.term", state -> state.term().map(Term::number).orElse(0L));
         gauge("incumbent.trust", state -> state.trustedFor().toNanos() / NANOS_PER_SECOND);
@@ -88,9 +87,5 @@ class StateMeters {
                 name,
                 state -> value.apply(state).map(enabled -> enabled ? 1.0 : 0.0).orElse(Double.NaN),
                 tags);
-    }
-
-    private static String label(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -27,7 +27,7 @@ public final class ResultAssertions {
                                 && result.status() == status
                                 && result.message().contains(message)
                                 && result.fix().orElse("").contains(fix),
-                        String.join(" / ", name, status.label(), message, fix));
+                        String.join(" / ", name, status.code(), message, fix));
     }
 
     public static void assertNoFailure(List<Result> results) {

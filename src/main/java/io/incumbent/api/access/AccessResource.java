@@ -31,7 +31,7 @@ class AccessResource {
     public Map<String, Object> access(@Context HttpServerRequest request) {
         var origin = origins.resolve(request);
         var response = new TreeMap<String, Object>();
-        response.put("role", Role.highestOf(identity).map(Role::id).orElse("none"));
+        response.put("role", Role.highestOf(identity).map(Role::code).orElse("none"));
         response.put("maySee", rules.isGranted(Permission.VIEW_INSTANCES, origin, identity));
         response.put("mayRead", rules.isGranted(Permission.READ_SIGNALS, origin, identity));
         response.put("mayRetry", rules.isGranted(Permission.PROCESS_SIGNALS, origin, identity));

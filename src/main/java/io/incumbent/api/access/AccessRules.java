@@ -108,7 +108,7 @@ class AccessRules implements Visibility {
 
     boolean isGranted(Permission permission, Origin origin, SecurityIdentity identity) {
         return requiredRole(permission, origin)
-                .map(role -> identity.hasRole(role.id()))
+                .map(role -> identity.hasRole(role.code()))
                 .orElse(true);
     }
 
@@ -123,13 +123,13 @@ class AccessRules implements Visibility {
         return !authorization.isEmpty()
                 && identityProvider
                         .identify(authorization)
-                        .hasRole(required.get().id());
+                        .hasRole(required.get().code());
     }
 
     /** Returns the error response for a caller that lacks a permission, or empty if the caller has it. */
     Optional<Problem> check(Permission permission, Origin origin, SecurityIdentity identity) {
         return requiredRole(permission, origin)
-                .filter(required -> !identity.hasRole(required.id()))
+                .filter(required -> !identity.hasRole(required.code()))
                 .map(required -> rejectionFor(permission, required, identity));
     }
 
@@ -152,7 +152,7 @@ class AccessRules implements Visibility {
 
     private static Problem forbidden(Role required, Role actual) {
         var detail = "This operation requires the %s role, but the token has the %s role."
-                .formatted(required.id(), actual.id());
+                .formatted(required.code(), actual.code());
         return Problem.of(403, "forbidden", detail);
     }
 }

@@ -93,11 +93,11 @@ class BearerIdentityProvider implements IdentityProvider<BearerRequest> {
                     + " or use a token file such as incumbent.access.operators-file instead.");
         }
         if (file.isPresent()) {
-            var tokens = new TokenFile("incumbent.access." + role.id() + "s-file", file.get());
+            var tokens = new TokenFile("incumbent.access." + role.code() + "s-file", file.get());
             grants.add(new Grant(role, credentials -> tokens.accepts(credentials.authorization())));
         }
         if (jwtPrincipals.isPresent()) {
-            var allowed = JwtPrincipals.parse("incumbent.access." + role.id() + "s", jwtPrincipals.get());
+            var allowed = JwtPrincipals.parse("incumbent.access." + role.code() + "s", jwtPrincipals.get());
             grants.add(new Grant(role, credentials -> !Collections.disjoint(allowed, credentials.jwtPrincipals())));
         }
     }

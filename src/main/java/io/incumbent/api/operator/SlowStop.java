@@ -1,9 +1,9 @@
 package io.incumbent.api.operator;
 
-import java.util.Locale;
+import io.incumbent.platform.logging.Coded;
 
 /** How the former leader's work has delayed a handover. */
-enum SlowStop {
+enum SlowStop implements Coded {
     STOPPING("The leader's work is still stopping. The handover waits for an application session that responds."
             + " If its work is stuck, kill the application, or repeat the command with --force."),
     OVERRAN("The former leader's work did not stop within the time limit. If it was a program, it was killed. If it was"
@@ -17,10 +17,5 @@ enum SlowStop {
 
     String warning() {
         return warning;
-    }
-
-    /** Returns the value that is used in responses. */
-    String code() {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

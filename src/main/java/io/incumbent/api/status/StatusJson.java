@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +51,7 @@ public final class StatusJson {
     public static Optional<JsonObject> work(WorkMonitor work, boolean failingInGroup) {
         return work.state()
                 .map(state -> new JsonObject()
-                        .put("state", state.key())
+                        .put("state", state.code())
                         .put("failureCount", work.failureCount())
                         .put("failing", failingInGroup));
     }
@@ -64,7 +63,7 @@ public final class StatusJson {
             case Instant time -> time.truncatedTo(ChronoUnit.MILLIS).toString();
             case Duration duration -> duration.toMillis();
             case Term term -> term.number();
-            case LeadershipState.PublicRole role -> role.name().toLowerCase(Locale.ROOT);
+            case LeadershipState.PublicRole role -> role.code();
             case LeaderRecord leader ->
                 new JsonObject()
                         .put("instance", leader.instance())

@@ -19,7 +19,7 @@ record InstanceState(boolean isLeader, long leaderTerm, Optional<Work> work, Ins
     record Work(String state, long failureCount, boolean failing) {
 
         boolean is(WorkState expected) {
-            return state.equals(expected.key());
+            return state.equals(expected.code());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.incumbent.election.eligibility;
 
-import java.util.Locale;
+import io.incumbent.platform.logging.Coded;
 import java.util.Optional;
 
 /**
@@ -18,14 +18,10 @@ public record RideThroughReport(
             new RideThroughReport(false, Optional.of("The lease is stored in PostgreSQL."), Optional.empty(), false, 0);
 
     /** The verdict for the metrics. */
-    public enum State {
+    public enum State implements Coded {
         AVAILABLE,
         UNAVAILABLE,
-        UNSAFE;
-
-        public String code() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        UNSAFE
     }
 
     /** Returns the verdict, or empty if no ride-through is expected of this instance. */

@@ -88,7 +88,7 @@ public final class GroupSnapshotQuery {
                 duration(row, "stale_after").orElseThrow(),
                 row.getString("candidacy"),
                 row.getInt("priority"),
-                WorkKind.ofKey(Sql.optionalString(row, "work_kind")),
+                WorkKind.ofCode(Sql.optionalString(row, "work_kind")),
                 row.getBoolean("in_cooldown"),
                 Sql.optionalInstant(row, "term_expired_at"),
                 duration(row, "ttl"),

@@ -80,7 +80,7 @@ public final class LeaderChangeLog implements TransitionListener {
     private static LogMessage takeoverMessage(LeaderRecord leader, Entry previous) {
         var reason = Objects.requireNonNullElse(previous.lostReason(), "unknown");
         var explanation = Stream.of(EndReason.values())
-                .filter(known -> known.key().equals(reason))
+                .filter(known -> known.code().equals(reason))
                 .map(LeaderChangeLog::explain)
                 .findFirst()
                 .orElse("the previous term ended");

@@ -79,7 +79,7 @@ public final class LeadershipLog implements TransitionListener {
         // Register every counter, so that it is exported as zero before the first change.
         Stream.of("elected", "trusted_again").forEach(reason -> countChange("gained", reason, 0));
         Stream.of(REASON_TRUST_EXPIRED, REASON_LEFT_ELECTION).forEach(reason -> countChange("lost", reason, 0));
-        Stream.of(EndReason.values()).forEach(reason -> countChange("lost", reason.key(), 0));
+        Stream.of(EndReason.values()).forEach(reason -> countChange("lost", reason.code(), 0));
     }
 
     private void countChange(String direction, String reason, int amount) {
@@ -164,7 +164,7 @@ public final class LeadershipLog implements TransitionListener {
 
     private void recordLost(LeaderRecord record, Role after, long now) {
         var reason = switch (after) {
-            case SteppingDown steppingDown -> steppingDown.reason().key();
+            case SteppingDown steppingDown -> steppingDown.reason().code();
             case Leader _ -> REASON_TRUST_EXPIRED;
             case Role.Standby _, Role.Candidate _, Role.Stopped _ -> REASON_LEFT_ELECTION;
         };

@@ -72,7 +72,7 @@ public record InstanceTable(
         var start = work.start();
         var rideThrough = advertisement.rideThrough();
         return withRow(UPSERT)
-                .with("work", work.state().map(WorkState::key).orElse(""))
+                .with("work", work.state().map(WorkState::code).orElse(""))
                 .with("work_is_stable", work.current().isStable())
                 .with("work_starting_ms", millisOrAbsent(start.map(WorkStart::elapsed)))
                 .with("work_start_timeout_ms", millisOrAbsent(start.flatMap(WorkStart::timeout)))
@@ -122,7 +122,7 @@ public record InstanceTable(
         var keys = (String[]) row.getArray("work_kinds").getArray();
         var kinds = new HashMap<String, WorkKind>();
         for (int i = 0; i < instances.length; i++) {
-            kinds.put(instances[i], WorkKind.ofKey(Optional.ofNullable(keys[i])));
+            kinds.put(instances[i], WorkKind.ofCode(Optional.ofNullable(keys[i])));
         }
         return kinds;
     }
@@ -151,7 +151,7 @@ public record InstanceTable(
                 .with("nonce", FREQUENT_HEARTBEATS_PREFIX + identity.nonce())
                 .with("candidacy", advertisement.candidacy())
                 .with("priority", advertisement.priority())
-                .with("work_kind", advertisement.workKind().key())
+                .with("work_kind", advertisement.workKind().code())
                 .with("address", advertisement.address().orElse(""))
                 .with("can_consent", advertisement.rideThrough().canConsent())
                 .with(

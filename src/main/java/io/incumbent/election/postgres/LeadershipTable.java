@@ -176,7 +176,7 @@ record LeadershipTable(
                 .markReleased(bid)
                 .then(RELEASE.with("group_name", identity.group())
                         .with("bid", bid.toString())
-                        .with("reason", reason.key())
+                        .with("reason", reason.code())
                         .with("overran_term", work.overranTerm().number())
                         .with("successor", successor.orElse(""))
                         .with("reservation_ms", timing.reservation()))

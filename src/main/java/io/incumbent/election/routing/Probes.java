@@ -10,7 +10,6 @@ import io.smallrye.health.api.HealthGroup;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -117,7 +116,7 @@ class Probes {
             var response = HealthCheckResponse.named(name)
                     .status(isUp.test(state))
                     .withData("group", state.group())
-                    .withData("role", state.role().name().toLowerCase(Locale.ROOT))
+                    .withData("role", state.role().code())
                     .withData("trustedForMillis", state.trustedFor().toMillis());
             state.term().ifPresent(term -> response.withData("term", term.number()));
             return Uni.createFrom().item(response.build());

@@ -2,12 +2,12 @@ package io.incumbent.election.status;
 
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.platform.logging.Coded;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 
 /** A condition that prevents an election. The same codes are used in {@code waitingFor} and as a gap's cause. */
-enum Blocker {
+enum Blocker implements Coded {
     REDIS_UNREACHABLE(
             "Redis %s unavailable",
             "Restore Redis. Do not restart the instances; they elect a leader within seconds of its recovery."),
@@ -62,10 +62,6 @@ enum Blocker {
             return Optional.of(PAUSED);
         }
         return term.get().waitsAfterPromotion() ? Optional.of(PROMOTION) : Optional.empty();
-    }
-
-    String code() {
-        return name().toLowerCase(Locale.ROOT);
     }
 
     String describe(boolean ongoing) {

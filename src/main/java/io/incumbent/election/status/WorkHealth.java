@@ -68,7 +68,7 @@ public final class WorkHealth {
     }
 
     private boolean isUnhealthy() {
-        return holderState().equals(WorkState.FAILED.key());
+        return holderState().equals(WorkState.FAILED.code());
     }
 
     /** A failed health or readiness check stays unresolved until the work runs in another term or becomes stable. */
@@ -80,14 +80,14 @@ public final class WorkHealth {
         boolean failedChecks =
                 latest.hasCause(WorkFailure.Cause.UNHEALTHY) || latest.hasCause(WorkFailure.Cause.NOT_READY);
         boolean runsOnSuccessor = snapshot.holder().get().term() != latest.term()
-                && (holderState().equals(WorkState.RUNNING.key())
+                && (holderState().equals(WorkState.RUNNING.code())
                         || history.wasReadySince(latest, WorkFailure.STARTED_TIME));
         return failedChecks && !runsOnSuccessor && !history.wasReadySince(latest, WorkFailure.STABLE_RUN_TIME);
     }
 
     /** A leader that reports no work is assumed to be working. */
     private String holderState() {
-        return snapshot.holder().flatMap(Holder::state).orElse(WorkState.RUNNING.key());
+        return snapshot.holder().flatMap(Holder::state).orElse(WorkState.RUNNING.code());
     }
 
     /** Describes the work, unless there is neither a state nor a failure to report. */
@@ -215,7 +215,7 @@ public final class WorkHealth {
     }
 
     private boolean isInState(Leader leader, WorkState state) {
-        return stateOf(leader).filter(state.key()::equals).isPresent();
+        return stateOf(leader).filter(state.code()::equals).isPresent();
     }
 
     private Optional<String> stateOf(Leader leader) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Coded;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
@@ -23,7 +24,6 @@ import io.vertx.core.net.PemTrustOptions;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -80,7 +80,7 @@ public final class ApiServer {
     }
 
     /** The RBAC verb of a request, and the HTTP method that implements it. */
-    private enum Verb {
+    private enum Verb implements Coded {
         GET("GET"),
         LIST("GET"),
         CREATE("POST"),
@@ -91,10 +91,6 @@ public final class ApiServer {
 
         Verb(String method) {
             this.method = method;
-        }
-
-        String rbacName() {
-            return name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -153,7 +149,7 @@ public final class ApiServer {
         if (success && body.isObject()) {
             return body;
         }
-        var verb = response.verb().rbacName();
+        var verb = response.verb().code();
         var kind = KubernetesFailure.ofStatus(response.status());
         var message = body.path("message").asText(response.text());
         var advice = kind == KubernetesFailure.RIGHTS_MISSING && message.contains(" cannot " + verb + " ")
@@ -229,7 +225,7 @@ public final class ApiServer {
         close();
         return new ApiException(
                 KubernetesFailure.valueOf(Causes.classifyNetworkError(error)),
-                verb.rbacName() + " " + resource + " got no response (" + LogText.excerpt(reason) + ")");
+                verb.code() + " " + resource + " got no response (" + LogText.excerpt(reason) + ")");
     }
 
     private HttpClient httpClient() throws ApiException {

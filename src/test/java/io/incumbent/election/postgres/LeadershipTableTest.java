@@ -205,7 +205,7 @@ class LeadershipTableTest {
             a.release(bid, reason);
             assertThat(store.rows("SELECT gained_reason, lost_reason, lost_at >= gained_at, hostname"
                             + " FROM leadership_history WHERE term = " + term))
-                    .containsExactly("elected " + reason.key() + " t host-of-a");
+                    .containsExactly("elected " + reason.code() + " t host-of-a");
         }
     }
 
@@ -219,7 +219,7 @@ class LeadershipTableTest {
         b.claimOrFail(1);
 
         assertThat(store.rows("SELECT lost_reason FROM leadership_history WHERE term = 1"))
-                .containsExactly(EndReason.EXPIRED.key());
+                .containsExactly(EndReason.EXPIRED.code());
         assertThat(store.rows("SELECT lost_at FROM leadership_history WHERE term = 1"))
                 .isEqualTo(expired);
         assertThat(store.rows("SELECT instance FROM leadership_history WHERE lost_at IS NULL"))

@@ -161,7 +161,7 @@ final class FakeWorkTables {
                 term.map(row -> new WorkSnapshot.Holder(
                         row.term(),
                         Duration.ZERO,
-                        Optional.ofNullable(states.get(row.instance())).map(WorkState::key),
+                        Optional.ofNullable(states.get(row.instance())).map(WorkState::code),
                         startOf(row.instance()),
                         List.of())),
                 stableAt.map(toInstant::apply),

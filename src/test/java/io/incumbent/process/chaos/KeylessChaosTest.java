@@ -211,7 +211,7 @@ class KeylessChaosTest {
         for (var request : target.requests()) {
             var content = new Content(
                     request.header("incumbent-source").orElseThrow(),
-                    request.body().text(),
+                    request.text(),
                     request.header("incumbent-query").orElse(""));
             keys.computeIfAbsent(content, _ -> new HashSet<>())
                     .add(request.header("idempotency-key").orElseThrow());

@@ -50,7 +50,7 @@ final class TradingExample implements AutoCloseable {
         PostgresServer.execute(database, Files.readString(Path.of("examples/tradingview/schema.sql")));
         start("mock_broker.py", brokerPort, Map.of("4000", String.valueOf(brokerPort)));
         relay.respondWith(request -> {
-            var body = request.body().text();
+            var body = request.text();
             return !body.isEmpty() && heldOrder.get().complete(body)
                     ? new Reply.NoResponse()
                     : new Reply.Deferred(callBroker(request.path(), body)

@@ -99,7 +99,7 @@ class TradingViewTest {
         cluster.awaitRows("SELECT status, count(*) FROM deliveries GROUP BY status", "COMPLETED 6");
         assertThat(cluster.rows("SELECT key FROM signals")).allMatch(key -> key.startsWith("2026-"));
         assertThat(engine.requests().stream()
-                        .map(request -> request.body().text())
+                        .map(request -> request.text())
                         .filter(body -> !body.isEmpty()) // Health checks have no body.
                         .distinct())
                 .map(body -> new JsonObject(body).getString("action"))

@@ -75,8 +75,8 @@ class WebUiBrowserTest {
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                         InstanceCluster.storeEnvironment(postgres, postgres.url(), redis), settings))) {
             partitionControl.respondWith(request -> {
-                proxies.postgres.setBlackhole(request.body().text().equals("PostgreSQL"));
-                proxies.redis.setBlackhole(request.body().text().equals("Redis"));
+                proxies.postgres.setBlackhole(request.text().equals("PostgreSQL"));
+                proxies.redis.setBlackhole(request.text().equals("Redis"));
                 return HttpReceiver.Reply.status(200);
             });
             // The script's own requests go to web-2, and must succeed even if a login or a query is slow.

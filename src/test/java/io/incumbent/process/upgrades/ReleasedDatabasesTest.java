@@ -79,9 +79,7 @@ class ReleasedDatabasesTest {
                                     "order-5 COMPLETED 1",
                                     "order-7 COMPLETED 1"));
             assertThat(snapshotData(url)).isEqualTo(before);
-            assertThat(target.requests().stream()
-                            .map(request -> request.body().text())
-                            .filter(body -> body.contains("A-17")))
+            assertThat(target.requests().stream().map(request -> request.text()).filter(body -> body.contains("A-17")))
                     .as("in order")
                     .hasSize(2)
                     .first()

@@ -169,7 +169,7 @@ class BufferedWebhooksTest {
     private void awaitDelivered(Integer... numbers) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(target.requests().stream()
-                                .map(request -> new JsonObject(request.body().text()).getInteger("number"))
+                                .map(request -> new JsonObject(request.text()).getInteger("number"))
                                 .distinct())
                         .as(cluster::logs)
                         .containsExactly(numbers));

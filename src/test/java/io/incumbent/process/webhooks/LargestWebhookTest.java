@@ -129,6 +129,6 @@ class LargestWebhookTest {
         await("the delivery of " + id)
                 .atMost(TIMEOUT)
                 .until(() -> target.requests().stream()
-                        .anyMatch(request -> request.body().text().equals(expected)));
+                        .anyMatch(request -> request.text().equals(expected)));
     }
 }

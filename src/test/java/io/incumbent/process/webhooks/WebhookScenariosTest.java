@@ -70,7 +70,7 @@ class WebhookScenariosTest {
     static void start() throws IOException {
         redis = RedisServer.start();
         target = HttpReceiver.start();
-        target.respondWith(request -> request.body().text().contains("slow")
+        target.respondWith(request -> request.text().contains("slow")
                 ? new Reply.Delayed(Duration.ofSeconds(4), Reply.status(200))
                 : Reply.status(200));
         var postgres = PostgresServer.shared();
@@ -103,7 +103,7 @@ class WebhookScenariosTest {
         }
 
         var orders = awaitDeliveries("A-1", 3).stream()
-                .map(request -> new JsonObject(request.body().text()))
+                .map(request -> new JsonObject(request.text()))
                 .toList();
         assertThat(orders).extracting(order -> order.getString("side")).containsExactly("buy", "sell", "buy");
         assertThat(orders.getFirst().getMap()).containsEntry("note", SECRET).doesNotContainEntry("secret", SECRET);
@@ -282,7 +282,7 @@ class WebhookScenariosTest {
         return await().atMost(TIMEOUT)
                 .until(
                         () -> target.requests().stream()
-                                .filter(request -> request.body().text().contains(text))
+                                .filter(request -> request.text().contains(text))
                                 .toList(),
                         requests -> requests.size() >= count);
     }

@@ -157,7 +157,7 @@ class NoEventIsLostTest {
         var bodies = new HashMap<String, String>();
         processed.forEach((key, request) -> {
             if (signals.contains(key)) {
-                bodies.put(key, request.body().text());
+                bodies.put(key, request.text());
             }
         });
         return bodies;

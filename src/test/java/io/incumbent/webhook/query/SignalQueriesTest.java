@@ -1,5 +1,6 @@
 package io.incumbent.webhook.query;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -100,7 +101,7 @@ class SignalQueriesTest {
         assertThat(found.entry().receivedTerm()).contains(7L);
         assertThat(found.contentType()).contains("application/json");
         assertThat(found.traceparent()).isEmpty();
-        assertThat(found.body().body().text()).isEqualTo("{\"n\": 1.50}");
+        assertThat(found.body().body().bytes()).asString(UTF_8).isEqualTo("{\"n\": 1.50}");
         assertThat(found.attempts())
                 .extracting(attempt -> "%d %s %s %s %s %s"
                         .formatted(

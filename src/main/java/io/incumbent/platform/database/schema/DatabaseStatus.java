@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.schema;
 
+import io.incumbent.platform.logging.Coded;
 import io.incumbent.platform.logging.Diagnosis;
 import java.time.Instant;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public record DatabaseStatus(
         Optional<Diagnosis> lastError) {
 
     /** The stages of the database setup. */
-    public enum DatabaseState {
+    public enum DatabaseState implements Coded {
         UNINITIALIZED,
         CONNECTING,
         /** The schema needs to be migrated, and another session may be holding the schema lock. */

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.intake.rejection;
 
+import io.incumbent.platform.logging.Coded;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
@@ -14,7 +15,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.jboss.logging.Logger.Level;
@@ -28,7 +28,7 @@ import org.jboss.logging.Logger.Level;
 public class RejectedSignals {
 
     /** The reason why a webhook was not stored. The lowercase name is used as a metric label value. */
-    public enum Reason {
+    public enum Reason implements Coded {
         MALFORMED,
         UNAUTHENTICATED,
         CLOSED, // The operator has not configured how senders are authenticated.
@@ -59,10 +59,6 @@ public class RejectedSignals {
                         BUFFER_EXPIRED,
                         BUFFER_SHUTDOWN -> true;
             };
-        }
-
-        private String label() {
-            return name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -163,18 +159,18 @@ public class RejectedSignals {
     }
 
     private Counter counter(Reason reason) {
-        return registry.counter("incumbent.signals.refused", "reason", reason.label());
+        return registry.counter("incumbent.signals.refused", "reason", reason.code());
     }
 
     private Counter lossCounter(Reason reason) {
-        return registry.counter("incumbent.signals.lost", "reason", reason.label());
+        return registry.counter("incumbent.signals.lost", "reason", reason.code());
     }
 
     private void count(Reason reason, String source, boolean authenticated) {
         counter(reason).increment();
         if (authenticated && reason.isLoss()) {
             lossCounter(reason).increment();
-            losses.onLoss(Source.VALID_NAME.matcher(source).matches() ? source : "(invalid)", reason.label());
+            losses.onLoss(Source.VALID_NAME.matcher(source).matches() ? source : "(invalid)", reason.code());
         }
     }
 
@@ -182,7 +178,7 @@ public class RejectedSignals {
         var reason = rejection.reason();
         count(reason, sender.source(), sender.authenticated());
         var message = LogMessage.of("signal not taken")
-                .with("reason", reason.label())
+                .with("reason", reason.code())
                 .withQuoted("source", sanitize(sender.source()))
                 .with("address", sender.address());
         if (sender.forwardedFor().isPresent()) {
@@ -191,7 +187,7 @@ public class RejectedSignals {
         }
         message = message.withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
         // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
-        limitedLog.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.label(), message, null);
+        limitedLog.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.code(), message, null);
     }
 
     /** Records a webhook whose sender has been asked to retry, but is not known to do so. */
@@ -199,10 +195,10 @@ public class RejectedSignals {
         var reason = rejection.reason();
         count(reason, source, authenticated);
         var message = LogMessage.of("signal not taken")
-                .with("reason", reason.label())
+                .with("reason", reason.code())
                 .withQuoted("source", sanitize(source))
                 .withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
-        limitedLog.log(Level.WARN, reason.label(), message, null);
+        limitedLog.log(Level.WARN, reason.code(), message, null);
     }
 
     /** Records a webhook that the outage buffer has dropped. Logs its key, so that a resend can be requested. */
@@ -210,7 +206,7 @@ public class RejectedSignals {
         var reason = rejection.reason();
         count(reason, entry.source(), authenticated);
         var message = LogMessage.of("signal not taken")
-                .with("reason", reason.label())
+                .with("reason", reason.code())
                 .withQuoted("source", entry.source())
                 .with("signal", entry.id())
                 .withQuoted("key", sanitize(entry.key()))
@@ -218,7 +214,7 @@ public class RejectedSignals {
                 .withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
         // Only BUFFER_FULL needs a rate limit. For the other reasons, the buffer's capacity limits the number of lines.
         if (reason == Reason.BUFFER_FULL) {
-            limitedLog.log(Level.WARN, reason.label(), message, null);
+            limitedLog.log(Level.WARN, reason.code(), message, null);
         } else {
             LOG.warn(message);
         }

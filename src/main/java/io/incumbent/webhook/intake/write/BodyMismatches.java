@@ -1,5 +1,6 @@
 package io.incumbent.webhook.intake.write;
 
+import io.incumbent.platform.logging.Coded;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
@@ -9,7 +10,6 @@ import io.incumbent.webhook.intake.row.NewSignal;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
-import java.util.Locale;
 import java.util.UUID;
 import org.jboss.logging.Logger.Level;
 
@@ -21,14 +21,10 @@ import org.jboss.logging.Logger.Level;
 class BodyMismatches {
 
     /** What happened to the webhook. The lowercase name is used as a metric label value. */
-    enum Outcome {
+    enum Outcome implements Coded {
         STORED,
         DROPPED,
-        REJECTED;
-
-        private String label() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        REJECTED
     }
 
     private final MeterRegistry registry;
@@ -43,17 +39,17 @@ class BodyMismatches {
     }
 
     private Counter counter(Outcome outcome) {
-        return registry.counter("incumbent.signals.body.mismatches", "outcome", outcome.label());
+        return registry.counter("incumbent.signals.body.mismatches", "outcome", outcome.code());
     }
 
     /** Records that {@code signal} has the same key as the stored signal {@code earlierId}. */
     void record(Outcome outcome, NewSignal signal, UUID earlierId) {
         counter(outcome).increment();
         var message = LogMessage.of("webhook has a known key but a different body")
-                .with("outcome", outcome.label())
+                .with("outcome", outcome.code())
                 .with("source", signal.source())
                 .withQuoted("key", LogText.sanitizeValue(signal.key().text()).replace('"', '\''))
                 .with("earlierSignal", earlierId);
-        log.log(outcome == Outcome.STORED ? Level.INFO : Level.WARN, outcome.label(), message, null);
+        log.log(outcome == Outcome.STORED ? Level.INFO : Level.WARN, outcome.code(), message, null);
     }
 }

@@ -28,7 +28,7 @@ class SignalParserTest {
 
         assertThat(signal.bodyDigest()).isEqualTo(digest);
         assertThat(signal.key().text()).isEqualTo("sha256:" + HexFormat.of().formatHex(digest));
-        assertThat(signal.body().text()).isEqualTo(" { \"b\": 2.50, \"a\": [] } ");
+        assertThat(signal.body().bytes()).asString(UTF_8).isEqualTo(" { \"b\": 2.50, \"a\": [] } ");
     }
 
     @Test

@@ -100,7 +100,9 @@ class SourcesTest {
         var signal = SignalRequests.parseValid(
                 parser, request("s", "{\"auth\": [\"" + SECRET + "\"], \"n\": 1.50, \"note\": \"" + SECRET + "\"}"));
 
-        assertThat(signal.body().text()).isEqualTo("{\"auth\": [\"\"], \"n\": 1.50, \"note\": \"" + SECRET + "\"}");
+        assertThat(signal.body().bytes())
+                .asString(UTF_8)
+                .isEqualTo("{\"auth\": [\"\"], \"n\": 1.50, \"note\": \"" + SECRET + "\"}");
         assertThat(SignalRequests.isAccepted(parser, request("s", "not JSON " + SECRET)))
                 .isFalse();
     }
@@ -115,7 +117,7 @@ class SourcesTest {
         var signal = SignalRequests.parseValid(
                 parser, request("s", body.formatted("first+secret", "second-secret", "first\\u002Bsecret")));
 
-        assertThat(signal.body().text()).isEqualTo(body.formatted("", "", ""));
+        assertThat(signal.body().bytes()).asString(UTF_8).isEqualTo(body.formatted("", "", ""));
     }
 
     @ParameterizedTest

@@ -18,6 +18,6 @@ class BodySecretTest {
         var redacted = secret.verifyAndRedact(
                 new SignalBody(template.formatted("sé😀", "\\u0073é😀").getBytes(UTF_8)));
 
-        assertThat(redacted).map(SignalBody::text).contains(template.formatted("", ""));
+        assertThat(redacted).map(it -> new String(it.bytes(), UTF_8)).contains(template.formatted("", ""));
     }
 }
