@@ -24,6 +24,7 @@ class ArchitectureTest {
     private static final List<Set<String>> LAYERS = List.of(
             Set.of("platform"),
             Set.of("election"),
+            Set.of("schedule"),
             Set.of("webhook", "run", "proxy"),
             Set.of("metrics", "cli"),
             Set.of("api"),
@@ -76,7 +77,7 @@ class ArchitectureTest {
 
     @Test
     void productsUseOnlyPublicElectionApi() {
-        var clients = Set.of("webhook", "run", "proxy");
+        var clients = Set.of("schedule", "webhook", "run", "proxy");
 
         assertThat(findDependencies((from, to) -> clients.contains(topLevel(from)) && to.startsWith("election.")))
                 .isEmpty();

@@ -31,7 +31,7 @@ public record HostTimeZone(Map<String, String> environment, Path localtime, Path
 
     /** A POSIX time zone without daylight saving time, such as {@code JST-9}. Positive offsets are west of UTC. */
     private static final Pattern FIXED_OFFSET =
-            Pattern.compile("(?:[A-Za-z]{3,}|<[-+\\w]{3,}>)([-+]?)(\\d{1,2})(?::([0-5]\\d))?");
+            Pattern.compile("(?:[A-Za-z]{3,}|<[-+\\w]{3,}>)([-+]?)(\\d{1,2})(?::([0-5]\\d))?(?::([0-5]\\d))?");
 
     /** A time zone file ends with the POSIX form of its current rules. Morocco's has a numeric name, and is inexact. */
     private static final Pattern FOOTER = Pattern.compile("(?s)TZif.*\n([A-Za-z][^\n]*)\n");
@@ -90,7 +90,9 @@ public record HostTimeZone(Map<String, String> environment, Path localtime, Path
         int sign = match.group(1).equals("-") ? 1 : -1;
         int hours = Integer.parseInt(match.group(2));
         int minutes = Integer.parseInt(Objects.requireNonNullElse(match.group(3), "0"));
-        return Optional.of(ZoneId.ofOffset("UTC", ZoneOffset.ofHoursMinutes(sign * hours, sign * minutes)));
+        int seconds = Integer.parseInt(Objects.requireNonNullElse(match.group(4), "0"));
+        var offset = ZoneOffset.ofHoursMinutesSeconds(sign * hours, sign * minutes, sign * seconds);
+        return Optional.of(ZoneId.ofOffset("UTC", offset));
     }
 
     private Optional<ZoneId> ofFile(Path file) {

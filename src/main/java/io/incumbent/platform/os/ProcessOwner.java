@@ -3,7 +3,6 @@ package io.incumbent.platform.os;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -13,9 +12,6 @@ import java.util.regex.Pattern;
  * entrypoint can drop its privileges, but not CAP_KILL. CAP_SETUID also lets a thread send the signal as that user.
  */
 public final class ProcessOwner {
-
-    /** System call numbers by architecture. The C library's setresuid() would change the user of all threads. */
-    private static final Map<String, Integer> SETRESUID = Map.of("amd64", 117, "aarch64", 147);
 
     private static final int UNCHANGED = -1;
     private static final Pattern REAL_USER = Pattern.compile("^Uid:\\s+(\\d+)", Pattern.MULTILINE | Pattern.UNIX_LINES);
@@ -29,9 +25,9 @@ public final class ProcessOwner {
      * @return the sender's result, or false if this process may not switch to that user
      */
     public static boolean sendAsOwner(long pid, BooleanSupplier sender) {
-        var setresuid = SETRESUID.get(System.getProperty("os.arch"));
+        var setresuid = Account.Calls.ofThisMachine().map(Account.Calls::setresuid).orElse(null);
         var owner = realUserOf(pid).filter(user -> user != 0);
-        long self = Integer.toUnsignedLong(Libc.GETEUID.call());
+        long self = Integer.toUnsignedLong(Account.currentUid());
         if (setresuid == null || owner.isEmpty()) {
             return false;
         }

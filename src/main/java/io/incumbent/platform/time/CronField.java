@@ -14,13 +14,14 @@ import java.util.Locale;
 record CronField(String name, int min, int max, List<String> names) {
 
     private static final int INVALID = -1;
+    private static final int MAX_STEP = 9999;
 
     /**
      * Parses a comma-separated list of values, ranges and steps, and returns the matching values.
      *
      * @throws IllegalArgumentException if the text is invalid. The message lists the allowed values.
      */
-    BitSet parse(String text) {
+    BitSet parse(String text, boolean allowsLongSteps) {
         var values = new BitSet();
         for (var part : text.split(",", -1)) {
             var rangeAndStep = part.split("/", 2);
@@ -31,7 +32,7 @@ record CronField(String name, int min, int max, List<String> names) {
             int first = parseValue(bounds[0], min);
             int impliedLast = hasStep ? max : first; // "5/10" stands for "5-max/10".
             int last = bounds.length > 1 ? parseValue(bounds[1], first) : impliedLast;
-            int step = hasStep ? parseStep(rangeAndStep[1]) : 1;
+            int step = hasStep ? parseStep(rangeAndStep[1], allowsLongSteps ? MAX_STEP : max) : 1;
 
             for (int value = first; value <= last; value += step) {
                 values.set(value);
@@ -40,15 +41,15 @@ record CronField(String name, int min, int max, List<String> names) {
         return values;
     }
 
-    private int parseStep(String text) {
-        return new CronField("step", 1, max, List.of()).parseValue(text, 1);
+    private static int parseStep(String text, int maxStep) {
+        return new CronField("step", 1, maxStep, List.of()).parseValue(text, 1);
     }
 
     /** Parses a number or a name whose value is from {@code from} to the maximum of the field. */
     private int parseValue(String text, int from) {
         var allowed = names.stream().skip(from - min).toList();
         int nameIndex = allowed.indexOf(text.toUpperCase(Locale.ROOT));
-        int number = text.matches("\\d{1,2}") ? Integer.parseInt(text) : INVALID;
+        int number = text.matches("\\d{1,4}") ? Integer.parseInt(text) : INVALID;
         int value = nameIndex >= 0 ? from + nameIndex : number;
         if (value < from || value > max) {
             var namesHint = allowed.isEmpty() ? "" : " or one of " + String.join(", ", allowed);

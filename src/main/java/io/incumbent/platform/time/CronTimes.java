@@ -1,16 +1,19 @@
 package io.incumbent.platform.time;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.Period;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,11 +53,21 @@ public record CronTimes(
     /** The Gregorian calendar, including the days of the week, repeats after this many years. */
     private static final long GREGORIAN_CYCLE_YEARS = 400;
 
+    private static final int MINUTES_PER_DAY = 24 * 60;
     private static final int FORWARD = 1;
     private static final int BACKWARD = -1;
 
     /** @throws IllegalArgumentException if the expression is invalid or never matches */
     public static CronTimes parse(String expression, ZoneId zone) {
+        return parse(expression, zone, /* allowsLongSteps= */ false);
+    }
+
+    /** Like {@link #parse}, but a step may exceed its field, as cron allows. It then selects only the first value. */
+    public static CronTimes parseCrontab(String expression, ZoneId zone) {
+        return parse(expression, zone, /* allowsLongSteps= */ true);
+    }
+
+    private static CronTimes parse(String expression, ZoneId zone, boolean allowsLongSteps) {
         var text = expression.strip();
         var fields = MACROS.getOrDefault(text, text).split("\\s+", -1);
         if (fields.length != 5) {
@@ -68,11 +81,11 @@ public record CronTimes(
         var month = fields[3];
         var dayOfWeek = fields[4].replace('?', '*');
         var times = new CronTimes(
-                new CronField("minute", 0, 59, List.of()).parse(minute),
-                new CronField("hour", 0, 23, List.of()).parse(hour),
-                new CronField("day of month", 1, 31, List.of()).parse(dayOfMonth),
-                new CronField("month", 1, 12, MONTHS).parse(month),
-                new CronField("day of week", 0, 7, DAYS).parse(dayOfWeek),
+                new CronField("minute", 0, 59, List.of()).parse(minute, allowsLongSteps),
+                new CronField("hour", 0, 23, List.of()).parse(hour, allowsLongSteps),
+                new CronField("day of month", 1, 31, List.of()).parse(dayOfMonth, allowsLongSteps),
+                new CronField("month", 1, 12, MONTHS).parse(month, allowsLongSteps),
+                new CronField("day of week", 0, 7, DAYS).parse(dayOfWeek, allowsLongSteps),
                 dayOfMonth.startsWith("*") || dayOfWeek.startsWith("*"),
                 minute.startsWith("*") || hour.startsWith("*"),
                 zone);
@@ -98,7 +111,9 @@ public record CronTimes(
         var day = LocalDate.ofInstant(from, zone);
         return day.datesUntil(day.plusYears(direction * GREGORIAN_CYCLE_YEARS), Period.ofDays(direction))
                 .filter(this::matches)
-                .flatMap(date -> occurrencesOn(date).sorted(order))
+                .flatMap(date -> hasClockChange(date)
+                        ? occurrencesOn(date).sorted(order)
+                        : occurrencesOnRegularDay(date, from, direction))
                 .distinct();
     }
 
@@ -110,6 +125,22 @@ public record CronTimes(
         boolean dayMatches =
                 requiresBothDayFields ? dayOfMonthMatches && dayOfWeekMatches : dayOfMonthMatches || dayOfWeekMatches;
         return months.get(day.getMonthValue()) && dayMatches;
+    }
+
+    /** Also returns true for the neighbors of such a day, because a change can skip or repeat midnight. */
+    private boolean hasClockChange(LocalDate day) {
+        var start = day.atStartOfDay(ZoneOffset.UTC).toInstant();
+        var change = zone.getRules().nextTransition(start.minus(Duration.ofDays(2)));
+        return change != null && change.getInstant().isBefore(start.plus(Duration.ofDays(3)));
+    }
+
+    /** Produces the times lazily and in order, so that finding the next one does not compute the whole day. */
+    private Stream<Instant> occurrencesOnRegularDay(LocalDate day, Instant from, int direction) {
+        var midnight = day.atStartOfDay(zone).toInstant();
+        int first = Math.clamp(Duration.between(midnight, from).toMinutes(), 0, MINUTES_PER_DAY - 1);
+        return IntStream.iterate(first, minute -> minute >= 0 && minute < MINUTES_PER_DAY, minute -> minute + direction)
+                .filter(minute -> hours.get(minute / 60) && minutes.get(minute % 60))
+                .mapToObj(minute -> midnight.plusSeconds(60L * minute));
     }
 
     private Stream<Instant> occurrencesOn(LocalDate day) {
