@@ -91,6 +91,11 @@ public final class Main {
                 StartupSettings.prepareToStart();
                 RunCommand.launch(options, args);
             }
+            case Action.Cron(var options) -> {
+                ConsoleSetup.queueOutput(LogStream.STDOUT);
+                StartupSettings.prepareToStart();
+                CronCommand.launch(options);
+            }
             case Action.Observe() -> {
                 ConsoleSetup.queueOutput(LogStream.STDOUT);
                 StartupSettings.prepareToStart();

@@ -1,5 +1,7 @@
 package io.incumbent.cli;
 
+import java.util.Optional;
+import io.incumbent.run.options.CronOptions;
 import io.incumbent.cli.client.ElectionDatabase;
 import io.incumbent.run.options.ProgramOptions;
 import java.util.function.ToIntFunction;
@@ -16,6 +18,9 @@ public sealed interface Action {
     /** Starts an instance that runs a program while it is the leader. */
     record Run(ProgramOptions options, boolean quiet) implements Action {}
 
+    /** Starts an instance that runs the jobs of a crontab while it is the leader. */
+    record Cron(CronOptions options) implements Action {}
+
     /** Starts an observer. */
     record Observe() implements Action {}
 
@@ -28,8 +33,8 @@ public sealed interface Action {
     /** Applies the database migrations. */
     record Migrate() implements Action {}
 
-    /** Checks the configuration, the stores and the delivery targets. */
-    record Check(boolean json, boolean showDefaults) implements Action {}
+    /** Checks the configuration, the stores, the delivery targets and any crontab. */
+    record Check(boolean json, boolean showDefaults, Optional<CronOptions> crontab) implements Action {}
 
     /** Validates the settings without contacting a store, for {@code incumbent smoke-test settings}. */
     record TestSettings() implements Action {}

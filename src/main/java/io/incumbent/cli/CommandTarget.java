@@ -121,7 +121,7 @@ record CommandTarget(Invocation invocation) {
             case SIGNALS -> new SignalCommands(invocation, first).signals();
             case RETRY -> new SignalCommands(invocation, first).retry();
             case QUEUE -> new QueueCommands(invocation, first, System.in).run();
-            case RUN, CHECK, MIGRATE, RETIRE, GROUPS, OBSERVE, SMOKE_TEST, COPY_TO, COMPLETION, VERSION, HELP ->
+            case RUN, CRON, CHECK, MIGRATE, RETIRE, GROUPS, OBSERVE, SMOKE_TEST, COPY_TO, COMPLETION, VERSION, HELP ->
                 throw new IllegalStateException(invocation.command() + " does not connect to an instance");
         };
     }

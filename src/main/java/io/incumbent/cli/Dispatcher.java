@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.incumbent.cli.syntax.CronArguments;
 import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.client.LocalInstance;
 import io.incumbent.cli.http.InstanceTls;
@@ -124,7 +125,10 @@ final class Dispatcher {
     private Action execute(Invocation invocation) {
         return switch (invocation.command()) {
             case RUN -> new Action.Run(RunOptions.read(invocation), invocation.has(Options.QUIET));
-            case CHECK -> new Action.Check(invocation.wantsJson(), invocation.has(Options.ALL));
+            case CRON -> new Action.Cron(CronArguments.readCron(invocation));
+            case CHECK ->
+                new Action.Check(
+                        invocation.wantsJson(), invocation.has(Options.ALL), CronArguments.readCheck(invocation));
             case MIGRATE -> new Action.Migrate();
             case RETIRE -> retire(invocation);
             case GROUPS -> new Action.ListGroups(invocation.wantsJson(), invocation.has(Options.CHECK));

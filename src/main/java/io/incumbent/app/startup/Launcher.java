@@ -1,5 +1,6 @@
 package io.incumbent.app.startup;
 
+import io.incumbent.run.cron.CronSetup;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.os.OrphanReaper;
 import io.incumbent.run.options.ProgramOptions;
@@ -22,13 +23,26 @@ import java.util.function.ToIntFunction;
 @Singleton
 public class Launcher implements QuarkusApplication {
 
-    private record Request(RunMode mode, Optional<ProgramOptions> program, Optional<IntSupplier> command) {}
+    private record Request(
+            RunMode mode,
+            Optional<ProgramOptions> program,
+            Optional<CronSetup> crontab,
+            Optional<IntSupplier> command) {}
 
-    private static volatile Request request = new Request(RunMode.SERVE, Optional.empty(), Optional.empty());
+    private static volatile Request request = new Request(RunMode.SERVE, Optional.empty(), Optional.empty(), Optional.empty());
 
     /** Runs an instance or an observer until it is stopped. */
     public static void serve(RunMode mode, Optional<ProgramOptions> program, BiConsumer<Integer, Throwable> onExit) {
-        request = new Request(mode, program, Optional.empty());
+        serve(new Request(mode, program, Optional.empty(), Optional.empty()), onExit);
+    }
+
+    /** Runs an instance for {@code incumbent cron} until it is stopped. */
+    public static void serve(CronSetup crontab, BiConsumer<Integer, Throwable> onExit) {
+        serve(new Request(RunMode.SERVE, Optional.empty(), Optional.of(crontab), Optional.empty()), onExit);
+    }
+
+    private static void serve(Request service, BiConsumer<Integer, Throwable> onExit) {
+        request = service;
         OrphanReaper.startIfInitProcess();
         Quarkus.run(null, onExit);
     }
@@ -41,7 +55,7 @@ public class Launcher implements QuarkusApplication {
     public static <T> void runCommand(
             RunMode mode, Class<T> bean, ToIntFunction<? super T> command, BiConsumer<Integer, Throwable> onExit) {
         IntSupplier call = () -> command.applyAsInt(CDI.current().select(bean).get());
-        request = new Request(mode, Optional.empty(), Optional.of(call));
+        request = new Request(mode, Optional.empty(), Optional.empty(), Optional.of(call));
         StartupSettings.disableHttp();
         Quarkus.run(Launcher.class, onExit);
     }
@@ -62,5 +76,12 @@ public class Launcher implements QuarkusApplication {
     @Singleton
     Optional<ProgramOptions> programOptions() {
         return request.program();
+    }
+
+    /** Returns the crontab of {@code incumbent cron}, or empty for every other command. */
+    @Produces
+    @Singleton
+    Optional<CronSetup> crontab() {
+        return request.crontab();
     }
 }

@@ -21,6 +21,15 @@ public enum Command {
             192 becomes 255), or with 128 + N if the program was killed by OS signal N.""", """
             incumbent run --group bot -- python3 bot.py
             incumbent run --once --group backup --expect-every @daily -- /opt/backup"""),
+    CRON(Group.SETUP, "Run the jobs of a crontab while this instance is the leader.", """
+            Start this command with the same file and group on every host. Each run starts at most once, on the \
+            leader, and is recorded with its output. The file has the format of crontab(5), and is reloaded when it \
+            changes. Requires Linux.
+            On SIGTERM, the leader keeps starting jobs, and hands over as soon as none is running. A second SIGTERM \
+            stops them.
+            Like 'incumbent run', this command reads its settings from --config and from environment variables.""", """
+            incumbent cron --group cron /etc/incumbent/crontab
+            incumbent cron --group cron --system /etc/incumbent/crontab"""),
     CHECK(Group.SETUP, "Check the configuration, the stores and the delivery targets.", """
             This command uses the same settings as an instance. It prints a checklist with a fix for each failure, \
             and the effective settings with secrets redacted. It changes nothing and does not join the election.""", """

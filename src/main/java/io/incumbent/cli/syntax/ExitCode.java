@@ -58,6 +58,11 @@ public final class ExitCode {
                         Map.entry(126, "The program is not executable."),
                         Map.entry(127, "The program or its interpreter was not found."),
                         Map.entry(143, "Incumbent was stopped with SIGTERM."));
+            case CRON ->
+                Map.ofEntries(
+                        Map.entry(FAILURE, "Incumbent could not start, for example because the crontab is invalid."),
+                        Map.entry(70, "Incumbent stopped because of an unrecoverable error."),
+                        Map.entry(143, "Incumbent was stopped with SIGTERM."));
             case CHECK -> Map.of(SUCCESS, "No check failed.", FAILURE, "A check failed.");
             case MIGRATE ->
                 Map.of(SUCCESS, "The schema is up to date.", FAILURE, "The migration failed, or a setting is invalid.");

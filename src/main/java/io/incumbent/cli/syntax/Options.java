@@ -98,7 +98,12 @@ public final class Options {
     private static List<ArgSpec> specificTo(Command command) {
         return switch (command) {
             case RUN -> RunOptions.all();
-            case CHECK -> List.of(flag(ALL, "Also list the settings that have their default value."));
+            case CRON -> CronArguments.ofCron();
+            case CHECK ->
+                List.of(
+                        flag(ALL, "Also list the settings that have their default value."),
+                        CronArguments.crontab(),
+                        CronArguments.system());
             case STATUS -> List.of(flag(QUIET, """
                         Check the health of the local instance and print nothing, for container health checks. Exits \
                         with code 0 if it is healthy, whether leader or standby, and 1 if it is not. Can be combined \

@@ -35,7 +35,7 @@ public final class RunOptions {
     private static final String HEALTH_CMD = "--health-cmd";
     private static final String STOP_TIMEOUT = "--stop-timeout";
     private static final String KILL_MODE = "--kill-mode";
-    private static final String HTTP = "--http";
+    static final String HTTP = "--http";
     private static final String ONCE = "--once";
     private static final String WINDOW = "--window";
     private static final String TIMEOUT = "--timeout";
@@ -80,7 +80,7 @@ public final class RunOptions {
                         "MODE",
                         "Whether SIGTERM goes to all processes (the default) or only to the main one",
                         List.of("control-group", "mixed")),
-                flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000)."),
+                http(),
                 flag(ONCE, """
                         Run the program as a job that starts on only one of the hosts that invoke it, for example \
                         from cron. It needs --expect-every, --window or --kubernetes-job."""),
@@ -215,5 +215,9 @@ public final class RunOptions {
             }
         }
         return Optional.empty();
+    }
+
+    static ArgSpec http() {
+        return flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000).");
     }
 }

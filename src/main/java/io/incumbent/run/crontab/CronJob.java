@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param user the user in the system format, or empty to run as the user of this process
  * @param command the command for the shell, without its input
  * @param input the standard input, which is empty unless the line contains an unescaped {@code %}
- * @param environment all variables that cron would pass, including {@code SHELL} and {@code HOME}
+ * @param defaults the variables that cron provides, including {@code SHELL}, {@code PATH} and {@code HOME}
+ * @param variables the variables that the file sets, which take precedence
  * @param directory the working directory
  * @param deadline how long after its scheduled time a run may start
  * @param definition a digest of the user, the command, the input and the variables that the file sets
@@ -25,7 +26,8 @@ public record CronJob(
         Optional<Account> user,
         String command,
         String input,
-        Map<String, String> environment,
+        Map<String, String> defaults,
+        Map<String, String> variables,
         String directory,
         Optional<Duration> timeout,
         Duration deadline,

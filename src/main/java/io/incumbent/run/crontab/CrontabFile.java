@@ -1,16 +1,14 @@
 package io.incumbent.run.crontab;
 
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * A crontab on this host.
  *
  * @param system whether each line has a user column, as in {@code /etc/crontab}
- * @param inherited the variables of this process that the jobs receive, unless the file sets them
  */
-public record CrontabFile(Path path, boolean system, Map<String, String> inherited) {
+public record CrontabFile(Path path, boolean system) {
 
     public String read() throws CrontabException {
         throw new CrontabException("not implemented");
