@@ -94,6 +94,35 @@ UPDATE leadership_jobs
         OR blocking_term = :term AND skipped_runs < 3
            AND invoked_at > skipped_at + :window_ms * interval '1 millisecond');
 
+-- name: list_unstarted
+-- Lists a missed or skipped run, once for all invocations of its window. The preceding statement has locked the job's
+-- row, so they take turns. Only the latest 1,000 are kept, because a job has no leader that could delete them later.
+WITH invocation AS MATERIALIZED (
+    SELECT least(clock_timestamp() - :age_ms * interval '1 millisecond', :scheduled_at::timestamptz) AS at,
+           :window_ms * interval '1 millisecond' AS length),
+old AS (
+    DELETE FROM job_runs
+     WHERE id IN (SELECT id FROM job_runs WHERE group_name = :group_name AND job = :group_name
+                   ORDER BY due_at DESC OFFSET 999 LIMIT 100))
+INSERT INTO job_runs (group_name, job, due_at, result, detail)
+SELECT :group_name, :group_name, at, :result, :detail FROM invocation i
+ WHERE NOT EXISTS (SELECT FROM job_runs WHERE group_name = :group_name AND job = :group_name
+                      AND due_at BETWEEN i.at - i.length AND i.at + i.length)
+   AND NOT EXISTS (SELECT FROM leadership_history
+                    WHERE group_name = :group_name AND gained_at >= i.at - i.length
+                      AND run_invoked && tstzrange(i.at - i.length, i.at + i.length))
+    ON CONFLICT DO NOTHING;
+
+-- name: unlist_unstarted
+-- Another host has started the run after all.
+DELETE FROM job_runs
+ WHERE group_name = :group_name AND job = :group_name AND result IN ('missed', 'skipped')
+   AND due_at BETWEEN :at::timestamptz - :window_ms * interval '1 millisecond'
+                  AND :at::timestamptz + :window_ms * interval '1 millisecond';
+
+-- name: lock_job
+SELECT FROM leadership_jobs WHERE group_name = :group_name FOR UPDATE;
+
 -- name: record_host
 -- Stores that the host has started or skipped the run of :term. A late write does not replace a later term. Only the
 -- 500 most recent hosts are kept, because a pod has a new name for every run.

@@ -1,5 +1,6 @@
 package io.incumbent.app;
 
+import io.incumbent.run.cron.CronWork;
 import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.wiring.SessionService;
@@ -11,18 +12,22 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The work to drain before a handover. Deliveries and proxied requests finish first, in the term in which they
- * started. The program or the attached application stops afterward, because it may be their target.
+ * started. The program, the jobs or the attached application stop afterward, because it may be their target.
  */
-record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<ProgramLoop> program, SessionService sessions)
+record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<ProgramLoop> program, Optional<CronWork> cron, SessionService sessions)
         implements TermWork {
 
-    /** A program is killed at its stop timeout, so only a session can be overdue. */
+    /** A program is killed at its stop timeout, so only jobs and sessions make the handover wait. */
     @Override
     public Optional<CompletionStage<?>> drain(StopLimit limit) throws InterruptedException {
+        var busy = cron.flatMap(jobs -> jobs.awaitQuiet(limit));
+        if (busy.isPresent()) {
+            return busy;
+        }
         drainTrafficAndProgram();
-        var overdue = sessions.drain(limit);
+        var overdue = cron.isPresent() ? cron.get().drain(limit) : sessions.drain(limit);
         if (overdue.isPresent()) {
-            resumeTraffic(); // The handover waits for the session, which may take arbitrarily long.
+            resumeTraffic(); // The handover waits for the work, which may take arbitrarily long.
         }
         return overdue;
     }
@@ -45,6 +50,7 @@ record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<Program
     public void resume() {
         sessions.resume();
         program.ifPresent(ProgramLoop::resume);
+        cron.ifPresent(CronWork::resume);
         resumeTraffic();
     }
 

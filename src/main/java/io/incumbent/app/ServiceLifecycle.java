@@ -1,5 +1,6 @@
 package io.incumbent.app;
 
+import io.incumbent.run.cron.CronService;
 import io.incumbent.api.connection.ServerConnections;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.postgres.LockWatch;
@@ -68,6 +69,7 @@ class ServiceLifecycle {
     private final Handover handover;
     private final DispatchService dispatch;
     private final Optional<ProgramLoop> program;
+    private final Optional<CronService> cron;
     private final SessionService sessions;
     private final ProxyService proxy;
     private final IntakePipeline intake;
@@ -96,6 +98,7 @@ class ServiceLifecycle {
             Handover handover,
             DispatchService dispatch,
             ProgramService program,
+            Optional<CronService> cron,
             SessionService sessions,
             ProxyService proxy,
             IntakePipeline intake,
@@ -120,6 +123,7 @@ class ServiceLifecycle {
         this.handover = handover;
         this.dispatch = dispatch;
         this.program = program.loop();
+        this.cron = cron;
         this.sessions = sessions;
         this.proxy = proxy;
         this.intake = intake;
@@ -183,19 +187,20 @@ class ServiceLifecycle {
             return;
         }
         started = true;
-        if (!httpEnabled && !dispatch.hasTargets()) {
+        if (!httpEnabled && !dispatch.hasTargets() && cron.isEmpty()) {
             trafficPool.expectNoTraffic();
         }
         routing.start();
         adoption.start();
         // A handover waits for the successor's readiness probe only if traffic is routed by that probe.
         var readinessTimeout = routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay();
-        handover.initialize(new LeaderWork(dispatch, proxy, program, sessions), readinessTimeout);
+        handover.initialize(new LeaderWork(dispatch, proxy, program, cron.map(CronService::work), sessions), readinessTimeout);
         coordinator.start();
         locks.start();
         redisCheck.start();
         dispatch.start();
         program.ifPresent(ProgramLoop::start);
+        cron.ifPresent(CronService::start);
         schedules.start();
         if (httpEnabled || managementEnabled) { // Otherwise, the metrics cannot be scraped.
             sampler.start();
@@ -268,6 +273,7 @@ class ServiceLifecycle {
         handover.cancelWaits();
         proxy.cancelWaits();
         program.ifPresent(ProgramLoop::kill);
+        cron.ifPresent(service -> service.work().interrupt());
         sessions.stopWaiting();
     }
 
@@ -284,6 +290,9 @@ class ServiceLifecycle {
             dispatch.stop();
             if (program.isPresent()) {
                 program.get().stop();
+            }
+            if (cron.isPresent()) {
+                cron.get().stop();
             }
             handover.leaveElection();
             intake.stop();

@@ -1,5 +1,6 @@
 package io.incumbent.app;
 
+import io.incumbent.run.cron.CronSetup;
 import io.incumbent.app.startup.ExitMessage;
 import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.ApplicationConfig;
@@ -30,7 +31,10 @@ class Wiring {
     }
 
     @Produces
-    WorkKind workKind(Optional<ProgramOptions> program, ApplicationConfig application) {
+    WorkKind workKind(Optional<ProgramOptions> program, Optional<CronSetup> cron, ApplicationConfig application) {
+        if (cron.isPresent()) {
+            return WorkKind.PROGRAM;
+        }
         if (program.isPresent()) {
             return program.get().once() ? WorkKind.JOB : WorkKind.PROGRAM;
         }

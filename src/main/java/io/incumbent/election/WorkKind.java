@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** What an instance is configured to run while it is the leader. */
 public enum WorkKind implements Coded {
-    /** A long-running program of {@code incumbent run}. */
+    /** A long-running program of {@code incumbent run}, or the jobs of {@code incumbent cron}. */
     PROGRAM,
 
     /** The sessions that attach to its socket. */

@@ -1,5 +1,6 @@
 package io.incumbent.run;
 
+import io.incumbent.run.supervisor.LeadershipReading;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
 import io.incumbent.election.ProgramFailover;
@@ -59,9 +60,6 @@ public final class ProgramLoop {
     private final Duration stopLimit;
     private final ProgramLog log = new ProgramLog();
     private final Thread thread = Thread.ofPlatform().name("program").daemon().unstarted(this::run);
-
-    /** When PID 1 exits, the kernel kills every process in its container, including the program. */
-    private final boolean isInitProcess = ProcessHandle.current().pid() == 1;
 
     /** Work that other threads have submitted to the loop's thread. */
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
@@ -229,16 +227,10 @@ public final class ProgramLoop {
     }
 
     private ProgramEvent observeLeadership() {
-        // Unless this process is PID 1, a running program may outlive a crash and act until its deadline.
-        // recordAndGetState() saves that deadline, so that a restarted process waits for it before releasing the term.
-        boolean mustSaveDeadline = !isInitProcess && !runEnded.isDone();
-        // Read the clock first, so that a pause between the two reads can only make the deadline earlier.
-        long now = Kernel.now();
-        var snapshot = mustSaveDeadline ? leadership.recordAndGetState() : leadership.state();
-        var remaining = snapshot.trustedFor();
-        var trust = snapshot.term().map(term -> new Trust(term, remaining, now + remaining.toNanos()));
+        var reading = LeadershipReading.of(leadership, /* hasProcesses= */ !runEnded.isDone());
+        var snapshot = reading.state();
         var otherLeader = snapshot.leader().filter(leader -> !leader.instance().equals(snapshot.instance()));
-        return new ProgramEvent.Observed(trust, otherLeader.isPresent(), snapshot.waitsAfterPromotion());
+        return new ProgramEvent.Observed(reading.trust(), otherLeader.isPresent(), snapshot.waitsAfterPromotion());
     }
 
     private void apply(ProgramEvent event) {

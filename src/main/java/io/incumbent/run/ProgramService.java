@@ -70,7 +70,7 @@ public class ProgramService {
         }
         OutageLog.logRecoveriesAsWarnings(); // By default, incumbent run logs only warnings and errors.
         var options = program.get();
-        withholdCredentials(config);
+        StoreCredentials.withhold(config);
         if (options.once() && election.checksApplicationHealth()) {
             throw new ConfigurationException("incumbent.application.health-url cannot be used with --once. Remove the"
                     + " setting, and use --timeout to stop a job that hangs.");
@@ -110,15 +110,6 @@ public class ProgramService {
                 new ApplicationExit(leadership, history, exitListener, cleanup, notices),
                 new ProgramRunner(options, healthCommand, notices, thread::wake)));
         notifier.subscribe(() -> logLeader(leadership.state()));
-    }
-
-    private static void withholdCredentials(Config config) {
-        try {
-            ProgramEnvironment.withhold(StoreCredentials.ofThisProcess(config));
-        } catch (IOException e) {
-            LOG.warn("cannot erase Incumbent's settings from /proc (" + e.getMessage() + "), so the program can read"
-                    + " them there. Keep passwords out of the environment, for example with --config.");
-        }
     }
 
     private void logLeader(LeadershipState state) {

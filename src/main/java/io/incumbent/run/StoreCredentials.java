@@ -4,6 +4,9 @@ import static io.incumbent.platform.config.SettingNames.toBaseVariable;
 import static io.incumbent.platform.config.SettingNames.toVariable;
 import static java.util.stream.Collectors.toSet;
 
+import java.io.IOException;
+import io.incumbent.run.process.ProgramEnvironment;
+import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.Utf8Environment;
 import io.incumbent.platform.config.file.ConfigOption;
@@ -20,7 +23,9 @@ import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
 /** Finds the environment variables and system properties that give Incumbent the password of PostgreSQL or Redis. */
-final class StoreCredentials {
+public final class StoreCredentials {
+
+    private static final Log LOG = Log.of(StoreCredentials.class);
 
     /** Other named data sources and Redis clients belong to the program, if it is a Quarkus application. */
     private static final Pattern STORE_SETTING = Pattern.compile("INCUMBENT_(DATABASE|SCHEMA|REDIS)_.*"
@@ -32,7 +37,17 @@ final class StoreCredentials {
 
     private StoreCredentials() {}
 
-    static Set<String> ofThisProcess(Config config) {
+    /** Keeps the credentials from all programs that this process starts from now on. */
+    public static void withhold(Config config) {
+        try {
+            ProgramEnvironment.withhold(ofThisProcess(config));
+        } catch (IOException e) {
+            LOG.warn("cannot erase Incumbent's settings from /proc (" + e.getMessage() + "), so the program can read"
+                    + " them there. Keep passwords out of the environment, for example with --config.");
+        }
+    }
+
+    private static Set<String> ofThisProcess(Config config) {
         var inputs = new HashMap<>(Utf8Environment.variables());
         System.getProperties().stringPropertyNames().forEach(name -> inputs.put(name, System.getProperty(name, "")));
         return find(inputs, config, ConfigOption.lines());

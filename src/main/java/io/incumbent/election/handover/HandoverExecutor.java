@@ -185,9 +185,6 @@ final class HandoverExecutor {
                             : new HandoverEvent.DrainFinished(succeeded));
         }
         overdueStop.ifPresent(stopped -> {
-            LOG.warn("the application has not stopped within incumbent.application.stop-timeout, so the handover"
-                    + " waits for it. If its work is stuck, kill the application, or run"
-                    + " 'incumbent step-down --force'.");
             var _ = stopped.thenRun(() ->
                     threads.schedule(Duration.ZERO, () -> results.accept(new HandoverEvent.OverdueWorkStopped())));
         });

@@ -1,5 +1,6 @@
 package io.incumbent.election.session;
 
+import io.incumbent.platform.logging.Log;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
@@ -36,6 +37,8 @@ import java.util.function.Supplier;
  * that reports it.
  */
 public final class Sessions implements TermWork, TransitionListener {
+
+    private static final Log LOG = Log.of(Sessions.class);
 
     /**
      * @param period the configured leadership validity period
@@ -138,7 +141,12 @@ public final class Sessions implements TermWork, TransitionListener {
         });
         var over = CompletableFuture.anyOf(stopped, abandoned);
         var _ = threads.await(CompletableFuture.anyOf(over, overdue), Deadline.MAX_DELAY);
-        return over.isDone() ? Optional.empty() : Optional.of(over);
+        if (over.isDone()) {
+            return Optional.empty();
+        }
+        LOG.warn("the application has not stopped within incumbent.application.stop-timeout, so the handover waits for"
+                + " it. If its work is stuck, kill the application, or run 'incumbent step-down --force'.");
+        return Optional.of(over);
     }
 
     /** Requires each session to confirm that its work has started. Until then, the work is reported as starting. */

@@ -25,6 +25,8 @@ public final class JobMonitoring {
     private static final SqlStatement REGISTER = SqlStatement.load(FILE, "register");
     private static final SqlStatement RECORD_MISS = SqlStatement.load(FILE, "record_miss");
     private static final SqlStatement RECORD_SKIP = SqlStatement.load(FILE, "record_skip");
+    private static final SqlStatement LOCK_JOB = SqlStatement.load(FILE, "lock_job");
+    private static final SqlStatement LIST_UNSTARTED = SqlStatement.load(FILE, "list_unstarted");
     private static final SqlStatement RECORD_HOST = SqlStatement.load(FILE, "record_host");
     private static final SqlStatement RECORD_RESTART = SqlStatement.load(FILE, "record_restart");
 
@@ -122,6 +124,7 @@ public final class JobMonitoring {
                     .with("scheduled_at", job.scheduledAt())
                     .with("window_ms", job.minWindow())
                     .with("cause", cause)
+                    .then(listUnstarted("missed", cause.orElse("no host could start it before its deadline")))
                     .execute(connection);
         });
     }
@@ -134,7 +137,19 @@ public final class JobMonitoring {
                 .with("age_ms", age.get())
                 .with("scheduled_at", job.scheduledAt())
                 .with("window_ms", job.minWindow())
+                .then(listUnstarted("skipped", "its previous run was still running"))
                 .execute(connection));
+    }
+
+    private SqlStatement listUnstarted(String result, String detail) {
+        return LOCK_JOB.with("group_name", identity.group())
+                .then(LIST_UNSTARTED
+                        .with("group_name", identity.group())
+                        .with("age_ms", age.get())
+                        .with("scheduled_at", job.scheduledAt())
+                        .with("window_ms", job.minWindow())
+                        .with("result", result)
+                        .with("detail", detail));
     }
 
     private void writeAndWait(ConnectionPool.Work<Integer> write) {

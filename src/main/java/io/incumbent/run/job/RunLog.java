@@ -44,6 +44,7 @@ public final class RunLog {
     private static final SqlStatement CLOCK = SqlStatement.load(FILE, "clock");
     private static final SqlStatement RECENT = SqlStatement.load(FILE, "recent");
     private static final SqlStatement RECORD_START = SqlStatement.load(FILE, "record_start");
+    private static final SqlStatement UNLIST_UNSTARTED = SqlStatement.load(FILE, "unlist_unstarted");
     private static final SqlStatement RECORD_RESULT = SqlStatement.load(FILE, "record_result");
 
     /**
@@ -118,6 +119,13 @@ public final class RunLog {
                 .execute(connection);
         if (updated != 1) {
             throw new SQLException("leadership_history has no row for term " + term + " that can record the run");
+        }
+        if (!job.isManual()) {
+            UNLIST_UNSTARTED
+                    .with("group_name", identity.group())
+                    .with("at", time.earliest())
+                    .with("window_ms", job.minWindow())
+                    .execute(connection);
         }
         return new RunDecision.Recorded(term, unknownRun);
     }

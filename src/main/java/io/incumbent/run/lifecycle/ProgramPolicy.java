@@ -47,7 +47,7 @@ public record ProgramPolicy(
     }
 
     /** Returns the time from SIGTERM until Incumbent kills the program itself. */
-    Duration killDelay() {
+    public Duration killDelay() {
         return stopTimeout.plus(SUPERVISOR_ALLOWANCE);
     }
 
@@ -57,7 +57,7 @@ public record ProgramPolicy(
     }
 
     /** Unless leadership is renewed, the program receives SIGTERM when a quarter of the validity period remains. */
-    Duration timeUntilSigterm(ProgramEvent.Trust trust) {
+    public Duration timeUntilSigterm(ProgramEvent.Trust trust) {
         return trust.remaining().minus(trustPeriod.dividedBy(4));
     }
 

@@ -20,7 +20,7 @@ final class Leftovers {
             Set.of("gpg-agent", "dirmngr", "keyboxd", "scdaemon", "ssh-agent", "dbus-daemon", "dbus-launch");
 
     private final List<ProcessHandle> processes =
-            ProcessHandle.current().descendants().toList();
+            Children.descendants().toList();
     private final List<String> names = new ArrayList<>(); // Of the first MAX_REPORTED_PROCESSES processes only.
 
     Leftovers() {

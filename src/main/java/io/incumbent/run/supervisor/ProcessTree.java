@@ -23,7 +23,7 @@ public final class ProcessTree {
     private ProcessTree() {}
 
     static List<ProcessHandle> terminateAll() {
-        return send(ProcessHandle.current().descendants(), ProcessTree::terminate);
+        return send(Children.descendants(), ProcessTree::terminate);
     }
 
     static List<ProcessHandle> terminateChild(int pid) {
@@ -36,7 +36,7 @@ public final class ProcessTree {
      * @param terminated the children that have received SIGTERM, which this method updates
      */
     static List<ProcessHandle> terminateNewChildren(Set<ProcessHandle> terminated) {
-        var children = Set.copyOf(ProcessHandle.current().children().toList());
+        var children = Set.copyOf(Children.ofThisProcess().toList());
         terminated.retainAll(children);
         return send(children.stream().filter(terminated::add), ProcessTree::terminate);
     }
@@ -49,7 +49,7 @@ public final class ProcessTree {
     }
 
     static List<ProcessHandle> killAll() {
-        return kill(ProcessHandle.current().descendants());
+        return kill(Children.descendants());
     }
 
     public static List<ProcessHandle> kill(Stream<ProcessHandle> processes) {
@@ -57,7 +57,7 @@ public final class ProcessTree {
     }
 
     static List<ProcessHandle> signalChildren(int signal) {
-        return send(ProcessHandle.current().children(), child -> Processes.signal(child.pid(), signal));
+        return send(Children.ofThisProcess(), child -> Processes.signal(child.pid(), signal));
     }
 
     /** Signals a process only if it is still a child, because its ID may be reused after it has been reaped. */
@@ -66,7 +66,7 @@ public final class ProcessTree {
     }
 
     private static Stream<ProcessHandle> child(int pid) {
-        return ProcessHandle.current().children().filter(child -> child.pid() == pid);
+        return Children.ofThisProcess().filter(child -> child.pid() == pid);
     }
 
     /** Returns the processes for which the sender returned false. */
@@ -82,8 +82,7 @@ public final class ProcessTree {
 
     /** Returns whether a descendant is in another session. One that has just exited does not count. */
     static boolean hasProcessOutside(int session) {
-        return ProcessHandle.current()
-                .descendants()
+        return Children.descendants()
                 .anyMatch(process -> Processes.sessionOf(process.pid()).orElse(session) != session);
     }
 
@@ -92,8 +91,7 @@ public final class ProcessTree {
         // Skip the supervisor's own group, which briefly contains a process that is being spawned. Also skip 0 and 1,
         // which kill(2) would interpret as the caller's group and as all processes.
         long ownGroup = ProcessHandle.current().pid();
-        return ProcessHandle.current()
-                .descendants()
+        return Children.descendants()
                 .flatMapToInt(process -> Processes.groupOf(process.pid()).stream())
                 .filter(group -> group > 1 && group != ownGroup)
                 .distinct()

@@ -1,8 +1,10 @@
 package io.incumbent.run.supervisor;
 
+import io.incumbent.run.protocol.KillMode;
+import java.io.OutputStream;
+import java.io.InputStream;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.os.Kernel;
-import io.incumbent.platform.os.OrphanReaper;
 import io.incumbent.platform.os.Processes;
 import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.process.Launch;
@@ -24,7 +26,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** A single run of the program, under its own {@link Supervisor} process. */
 public final class ProgramProcess {
@@ -46,7 +47,7 @@ public final class ProgramProcess {
     private static final long MIN_DEADLINE_STEP_NANOS = 100_000_000;
 
     private final Process supervisor;
-    private final Instant startedAt;
+    private final Orphans orphans;
     private final SupervisorPipes pipes;
     private final boolean inheritsInput;
     private long lastSentDeadline;
@@ -55,7 +56,7 @@ public final class ProgramProcess {
 
     private ProgramProcess(Process supervisor, SupervisorPipes pipes, boolean inheritsInput) {
         this.supervisor = supervisor;
-        this.startedAt = supervisor.info().startInstant().orElse(Instant.MAX);
+        this.orphans = new Orphans(supervisor.info().startInstant().orElse(Instant.MAX));
         this.pipes = pipes;
         this.inheritsInput = inheritsInput;
         var _ = supervisor.onExit().thenRun(pipes::close);
@@ -63,6 +64,26 @@ public final class ProgramProcess {
 
     /** Starts the supervisor ahead of time, so that its startup does not delay the program. */
     public static ProgramProcess prepare(ProgramOptions options) throws IOException {
+        var builder = new ProcessBuilder()
+                .inheritIO()
+                .redirectInput(StandardInput.capture().redirect(options.inheritsInput()));
+        var directory = options.directory();
+        if (directory.path().isPresent()) {
+            // A JVM cannot start in a deleted directory, which that of this process may be after a deployment.
+            builder.directory(directory.asFile().orElse(new File("/")));
+        }
+        return prepare(builder, options.stopTimeout(), options.once(), options.killMode(), options.inheritsInput());
+    }
+
+    /** Starts the supervisor for a job whose standard streams are {@link #input} and {@link #output}. */
+    public static ProgramProcess prepareCapturing(Duration stopTimeout) throws IOException {
+        var builder = new ProcessBuilder().redirectErrorStream(true).directory(new File("/"));
+        return prepare(builder, stopTimeout, /* once= */ true, KillMode.CONTROL_GROUP, /* inheritsInput= */ false);
+    }
+
+    private static ProgramProcess prepare(
+            ProcessBuilder builder, Duration stopTimeout, boolean once, KillMode killMode, boolean inheritsInput)
+            throws IOException {
         var command = new ArrayList<String>();
         // This path refers to the running executable, even if the file has been replaced.
         command.add("/proc/" + ProcessHandle.current().pid() + "/exe");
@@ -74,19 +95,10 @@ public final class ProgramProcess {
             command.addAll(List.of("-cp", classPath(), Supervisor.class.getName()));
         }
         var pipes = new SupervisorPipes();
-        command.addAll(
-                new Supervisor.Arguments(pipes.address(), options.stopTimeout(), options.once(), options.killMode())
-                        .encode());
-        var input = StandardInput.capture().redirect(options.inheritsInput());
-        var builder = new ProcessBuilder(command).inheritIO().redirectInput(input);
-        var directory = options.directory();
-        if (directory.path().isPresent()) {
-            // A JVM cannot start in a deleted directory, which that of this process may be after a deployment.
-            builder.directory(directory.asFile().orElse(new File("/")));
-        }
+        command.addAll(new Supervisor.Arguments(pipes.address(), stopTimeout, once, killMode).encode());
         builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "LANG", "LC_ALL", "LC_CTYPE"));
         try {
-            return new ProgramProcess(OrphanReaper.startChild(builder), pipes, options.inheritsInput());
+            return new ProgramProcess(Orphans.startSupervisor(builder.command(command)), pipes, inheritsInput);
         } catch (IOException e) {
             pipes.close();
             throw e;
@@ -125,6 +137,19 @@ public final class ProgramProcess {
         }
     }
 
+    public OutputStream input() {
+        return supervisor.getOutputStream();
+    }
+
+    /** Returns the job's standard output and standard error, which include the supervisor's warnings. */
+    public InputStream output() {
+        return supervisor.getInputStream();
+    }
+
+    public void terminate() {
+        signal(Kernel.SIGTERM);
+    }
+
     /** Sends an OS signal. SIGTERM stops the program, and any other signal goes to its main process. */
     public void signal(int number) {
         send(number == Kernel.SIGTERM ? new Message.Terminate() : new Message.Signal(number));
@@ -136,10 +161,20 @@ public final class ProgramProcess {
      */
     public void kill() {
         if (killRequested) {
-            supervisor.destroyForcibly();
+            killSupervisor();
         }
         killRequested = true;
         send(new Message.Kill());
+    }
+
+    /** Unlike {@link Process#destroyForcibly}, this does not discard output that has yet to be read. */
+    private void killSupervisor() {
+        var _ = supervisor.toHandle().destroyForcibly();
+    }
+
+    /** Returns whether a job's first process could not be created. The supervisor must have exited. */
+    public boolean hasFailedToStart() {
+        return !hasJobFinished() && supervisor.exitValue() == Supervision.EXIT_SPAWN_FAILED;
     }
 
     /** Returns whether the program was killed because its deadline passed. The supervisor must have exited. */
@@ -186,7 +221,7 @@ public final class ProgramProcess {
     int killAndWait(Consumer<String> exitProcess) throws InterruptedException {
         boolean supervisorGaveUp = !supervisor.isAlive() && supervisor.exitValue() == Supervision.EXIT_SURVIVORS;
         var timeout = supervisorGaveUp ? FINAL_KILL_TIMEOUT : Supervision.KILL_TIMEOUT;
-        supervisor.destroyForcibly();
+        killSupervisor();
         // Add up the delays instead of reading a clock, so that time spent suspended does not count.
         long waited = 0;
         while (true) {
@@ -196,7 +231,7 @@ public final class ProgramProcess {
                 return pipes.jobExitCode().orElse(supervisor.exitValue());
             }
             if (waited >= timeout.toNanos()) {
-                var reason = ProcessTree.describeSurvivors(orphans().stream().flatMap(ProgramProcess::withDescendants));
+                var reason = orphans.describeSurvivors();
                 exitProcess.accept(reason);
                 throw new IllegalStateException(reason);
             }
@@ -209,36 +244,12 @@ public final class ProgramProcess {
 
     /** Kills and reaps the processes that the supervisor has left behind, and returns whether there were any. */
     private boolean killOrphans() {
-        var orphans = orphans();
-        hadOrphans |= !orphans.isEmpty();
-        for (var orphan : orphans) {
-            // Include the descendants, which are never reparented if their parent cannot be killed.
-            var _ = ProcessTree.kill(withDescendants(orphan));
-            var _ = Processes.reap(orphan.pid());
+        if (hasJobFinished() && supervisor.exitValue() == 0) {
+            return false; // The supervisor has outlived all of the job's processes, so the costly search is unnecessary.
         }
-        return !orphans.isEmpty() || hasHiddenChildren();
-    }
-
-    /** Returns whether this process has only hidden children. {@code hidepid} hides the processes of other users. */
-    private static boolean hasHiddenChildren() {
-        return Processes.hasChildren()
-                && ProcessHandle.current().children().findAny().isEmpty();
-    }
-
-    private static Stream<ProcessHandle> withDescendants(ProcessHandle process) {
-        return Stream.concat(Stream.of(process), process.descendants());
-    }
-
-    /**
-     * Returns the children that belong to the program. Children that are older than the supervisor are excluded, such
-     * as those of a shell that started Incumbent with {@code exec}. If a start time is unknown, the child is excluded.
-     */
-    private List<ProcessHandle> orphans() {
-        return ProcessHandle.current()
-                .children()
-                .filter(child ->
-                        !child.info().startInstant().orElse(Instant.MIN).isBefore(startedAt))
-                .toList();
+        boolean found = orphans.kill();
+        hadOrphans |= found;
+        return found || Orphans.areHidden();
     }
 
     /** Resumes the supervisor in case it is suspended, because the pipe would otherwise fill up and block. */

@@ -1,5 +1,6 @@
 package io.incumbent.run.supervisor;
 
+import io.incumbent.platform.os.Account;
 import io.incumbent.platform.os.Descriptors;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.OpenFileLimit;
@@ -23,7 +24,8 @@ final class Spawn {
 
     /**
      * Starts the program and returns its process ID, or empty if the deadline has passed. This lowers the supervisor's
-     * own limit on open files and changes its working directory, both of which the program inherits.
+     * own limit on open files and changes its working directory, both of which the program inherits. The
+     * calling thread keeps the credentials of any user that the launch names.
      */
     static OptionalInt start(Launch launch, long deadline) throws IOException {
         for (var name : Objects.requireNonNull(new File("/proc/self/fd").list())) {
@@ -39,9 +41,17 @@ final class Spawn {
                 files.add(new OpenFile(descriptor, link, InheritedFiles.openFlags(Path.of(link))));
             }
         }
+        launch.user().ifPresent(Spawn::switchTo);
         launch.directory().path().ifPresent(Descriptors::changeDirectory);
         OpenFileLimit.setSoft(launch.openFileLimit());
         return new PosixSpawn(launch.file(), launch.arguments(), launch.environment(), files, launch.signals())
                 .start(() -> Kernel.now() < deadline);
+    }
+
+    private static void switchTo(Account user) {
+        // The streams are pipes that root has created. Without this, the job could not open /dev/stdin or /dev/stderr.
+        var _ = new File("/proc/self/fd/0").setReadable(true, /* ownerOnly= */ false);
+        var _ = new File("/proc/self/fd/1").setWritable(true, /* ownerOnly= */ false);
+        user.assumeOnThisThread();
     }
 }

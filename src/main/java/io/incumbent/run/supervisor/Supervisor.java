@@ -192,7 +192,7 @@ public final class Supervisor {
             case Command.KillAll _ -> killAll();
             case Command.ReportSurvivors _ ->
                 threads.warn(
-                        ProcessTree.describeSurvivors(ProcessHandle.current().descendants()));
+                        ProcessTree.describeSurvivors(Children.descendants()));
         }
     }
 

@@ -1,42 +1,45 @@
 package io.incumbent.webhook.intake.schedule;
 
 import io.incumbent.platform.time.CronTimes;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.schedule.CronSchedule;
+import io.incumbent.schedule.Task;
+import io.incumbent.schedule.Task.CatchUp;
 import io.incumbent.webhook.intake.schedule.SchedulesConfig.Concurrency;
-import io.incumbent.webhook.intake.schedule.SchedulesConfig.Missed;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
-import java.util.List;
-import org.apache.commons.lang3.compare.ComparableUtils;
+import java.util.Optional;
 
-/**
- * A configured cron schedule. Callers pass in the current time, so this class never reads a clock.
- *
- * @param expression the cron expression followed by the time zone
- */
-record Schedule(String name, String expression, Missed missed, Concurrency concurrency, CronTimes times) {
+/** Turns the settings of a schedule into a task for the scheduler. */
+final class Schedule {
 
-    /** The maximum number of missed occurrences to fire. Older ones are skipped. */
-    static final int MAX_MISSED = 1000;
+    private Schedule() {}
 
-    /** @throws ConfigurationException if the cron expression or the time zone is invalid */
-    static Schedule of(String name, SchedulesConfig.Entry config) {
-        var zone = parseZone(name, config.zone());
+    /**
+     * @param maxStarts how many of the schedule's signals fit into one transaction
+     * @throws ConfigurationException if the cron expression or the time zone is invalid
+     */
+    static Task of(String name, SchedulesConfig.Entry config, int maxStarts) {
+        var catchUp = switch (config.missed()) {
+            case SKIP -> new CatchUp.WithinTerm();
+            case ONCE -> new CatchUp.Latest(Deadline.MAX_DELAY);
+            case ALL -> new CatchUp.All();
+        };
+        var schedule = new CronSchedule(config.cron(), parseCron(name, config.cron(), parseZone(name, config.zone())));
+        boolean exclusive = config.concurrency() == Concurrency.FORBID;
+        return new Task(name, schedule, catchUp, exclusive, maxStarts, /* definition= */ "", Optional.empty());
+    }
+
+    private static CronTimes parseCron(String name, String cron, ZoneId zone) {
         try {
-            return new Schedule(
-                    name,
-                    config.cron() + " " + config.zone(),
-                    config.missed(),
-                    config.concurrency(),
-                    CronTimes.parse(config.cron(), zone));
+            return CronTimes.parse(cron, zone);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(
                     ("incumbent.schedules.%s.cron is '%s', which is not a valid cron"
                                     + " expression: %s. The fields are minute, hour, day of month,"
                                     + " month and day of week, for example 0 6 * * MON-FRI.")
-                            .formatted(name, config.cron(), e.getMessage()),
+                            .formatted(name, cron, e.getMessage()),
                     e);
         }
     }
@@ -50,31 +53,5 @@ record Schedule(String name, String expression, Missed missed, Concurrency concu
                             .formatted(name, text),
                     e);
         }
-    }
-
-    /**
-     * Returns the occurrences that should be fired now, oldest first.
-     *
-     * @param firedUntil the last occurrence that was fired, or the time at which the schedule was created or changed
-     * @param electedAt the start of the current term
-     */
-    List<Instant> dueTimes(Instant firedUntil, Instant electedAt, Instant now) {
-        return switch (missed) {
-            case SKIP -> latestOccurrences(1, ComparableUtils.max(firedUntil, electedAt), now);
-            case ONCE -> latestOccurrences(1, firedUntil, now);
-            case ALL -> latestOccurrences(MAX_MISSED, firedUntil, now);
-        };
-    }
-
-    Duration timeUntilNext(Instant now) {
-        return Duration.between(now, times.next(now).orElseThrow());
-    }
-
-    private List<Instant> latestOccurrences(int limit, Instant after, Instant until) {
-        return times.occurrencesUpTo(until)
-                .takeWhile(time -> time.isAfter(after))
-                .limit(limit)
-                .toList()
-                .reversed();
     }
 }

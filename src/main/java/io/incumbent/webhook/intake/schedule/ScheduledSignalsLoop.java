@@ -1,45 +1,43 @@
 package io.incumbent.webhook.intake.schedule;
 
-import io.incumbent.platform.loop.Loop;
+import io.incumbent.election.Leadership;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
+import io.incumbent.platform.time.Ticker;
+import io.incumbent.schedule.Scheduler;
+import io.incumbent.schedule.SchedulerLoop;
 import jakarta.inject.Singleton;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
-/**
- * Runs {@link ScheduledSignals} on its own thread. The Quarkus scheduler is not used, because the next run time comes
- * from the database's clock and must be met more precisely than the scheduler's resolution of one second.
- */
+/** Runs the scheduler for {@link ScheduledSignals}, if any schedule is configured. */
 @Singleton
 public final class ScheduledSignalsLoop {
 
-    /** An upper bound for one iteration, including the wait for a connection. */
-    private static final Duration MAX_ITERATION_TIME = Duration.ofMinutes(10);
-
     private final ScheduledSignals signals;
-    private final Loop loop;
-    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final SchedulerLoop loop;
 
-    ScheduledSignalsLoop(ScheduledSignals signals, Loops loops) {
+    ScheduledSignalsLoop(
+            ScheduledSignals signals,
+            Leadership leadership,
+            ConnectionPool connections,
+            InstanceIdentity identity,
+            Ticker ticker,
+            Loops loops) {
         this.signals = signals;
-        this.loop = loops.create("maintenance-ScheduledSignals", Work.CALLS_STORES);
+        this.loop = new SchedulerLoop(
+                new Scheduler(signals, leadership, connections, identity, ticker, Log.of(ScheduledSignals.class)),
+                loops.create("maintenance-ScheduledSignals", Work.CALLS_STORES));
     }
 
     public void start() {
-        Thread.ofVirtual().name("scheduled-signals").start(() -> loop.run(this::awaitNextRun, signals::run));
+        if (!signals.tasks().tasks().isEmpty()) {
+            loop.start();
+        }
     }
 
-    /** Returns immediately, without waiting for a transaction in progress. */
     public void stop() {
-        stopped.countDown();
-    }
-
-    /** Waits until the next run is due. Returns false if the loop was stopped in the meantime. */
-    private boolean awaitNextRun() throws InterruptedException {
-        var interval = signals.timeUntilNextRun();
-        loop.expectProgressWithin(interval.plus(MAX_ITERATION_TIME));
-        return !stopped.await(interval.toNanos(), TimeUnit.NANOSECONDS);
+        loop.stop();
     }
 }

@@ -39,15 +39,16 @@ public interface SchedulesConfig {
         Missed missed();
 
         /**
-         * How to handle a run that is due while an earlier one is unfinished: {@code allow} or {@code forbid} (skip the
-         * run).
+         * How to handle a run that is due while an earlier one is unfinished: {@code wait} (deliver it afterward),
+         * {@code forbid} (skip it), or {@code allow} (deliver it now).
          */
-        @WithDefault("allow")
+        @WithDefault("wait")
         Concurrency concurrency();
     }
 
-    /** Determines whether a run fires while an earlier one is unfinished, like a CronJob's concurrency policy. */
+    /** Determines what happens to a run that is due while an earlier one is unfinished. */
     enum Concurrency {
+        WAIT,
         ALLOW,
         FORBID
     }

@@ -3,9 +3,12 @@ package io.incumbent.webhook.intake.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.schedule.Task.CatchUp;
+import io.incumbent.schedule.Task;
 import io.incumbent.platform.config.TestConfig;
 import io.quarkus.runtime.configuration.ConfigurationException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -14,12 +17,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests cron parsing and the calculation of due occurrences. */
 class ScheduleTest {
-
-    private static final Instant LONG_AGO = Instant.parse("2020-01-01T00:00:00Z");
 
     /**
      * Covers daylight saving time in Berlin, where the hour from 02:00 to 03:00 is skipped on 2026-03-29 and repeated
@@ -52,11 +52,10 @@ class ScheduleTest {
         var zone = ZoneId.of("Europe/Berlin");
         var from = Instant.parse(day + "T12:00:00Z").atZone(zone).toLocalDate().atStartOfDay(zone);
 
-        var times = schedule(cron, "all")
-                .dueTimes(
-                        from.toInstant().minusNanos(1),
-                        LONG_AGO,
-                        from.plusDays(days).toInstant().minusNanos(1));
+        var schedule = schedule(cron, "all").schedule();
+        var times = Stream.iterate(schedule.next(from.toInstant().minusNanos(1)), schedule::next)
+                .takeWhile(time -> time.isBefore(from.plusDays(days).toInstant()))
+                .toList();
 
         assertThat(times.stream()
                         .map(time ->
@@ -75,48 +74,15 @@ class ScheduleTest {
         "@annually, 0 0 1 JAN *"
     })
     void macroIsEquivalentToFiveFieldExpression(String macro, String fields) {
-        assertThat(schedule(macro, "all").times())
-                .isEqualTo(schedule(fields, "all").times());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"skip", "once", "all"})
-    void firesEachOccurrenceOnce(String missedPolicy) {
-        var time = Instant.parse("2026-06-01T12:02:00Z");
-        var schedule = schedule("* * * * *", missedPolicy);
-
-        assertThat(schedule.dueTimes(time.minusSeconds(60), LONG_AGO, time)).containsExactly(time);
-        assertThat(schedule.dueTimes(time, LONG_AGO, time.plusSeconds(59))).isEmpty();
-        assertThat(schedule.timeUntilNext(time.plusSeconds(59))).isEqualTo(Duration.ofSeconds(1));
+        assertThat(schedule(macro, "all").schedule().times())
+                .isEqualTo(schedule(fields, "all").schedule().times());
     }
 
     @Test
-    void appliesMissedPolicyAfterLeaderlessPeriod() {
-        var processedUntil = Instant.parse("2026-06-01T04:00:00Z");
-        var electedAt = Instant.parse("2026-06-04T09:00:00Z");
-        var now = electedAt.plusSeconds(1);
-
-        assertThat(schedule("0 6 * * *", "skip").dueTimes(processedUntil, electedAt, now))
-                .isEmpty();
-        assertThat(schedule("0 6 * * *", "once").dueTimes(processedUntil, electedAt, now))
-                .containsExactly(Instant.parse("2026-06-04T04:00:00Z"));
-        assertThat(schedule("0 6 * * *", "all").dueTimes(processedUntil, electedAt, now))
-                .containsExactly(
-                        Instant.parse("2026-06-02T04:00:00Z"),
-                        Instant.parse("2026-06-03T04:00:00Z"),
-                        Instant.parse("2026-06-04T04:00:00Z"));
-    }
-
-    @Test
-    void capsNumberOfMissedOccurrences() {
-        var now = Instant.parse("2026-06-01T12:00:00Z");
-
-        var dueTimes = schedule("*/2 * * * *", "all").dueTimes(LONG_AGO, now, now);
-
-        assertThat(dueTimes).hasSize(Schedule.MAX_MISSED).endsWith(now).isSorted();
-        assertThat(dueTimes.getFirst()).isEqualTo(now.minus(Duration.ofMinutes(2L * (Schedule.MAX_MISSED - 1))));
-        assertThat(schedule("0 0 29 2 *", "once").dueTimes(LONG_AGO, now, now))
-                .containsExactly(Instant.parse("2024-02-28T23:00:00Z"));
+    void missedPolicySelectsWhichRunsStartLate() {
+        assertThat(schedule("@daily", "skip").catchUp()).isEqualTo(new CatchUp.WithinTerm());
+        assertThat(schedule("@daily", "once").catchUp()).isEqualTo(new CatchUp.Latest(Deadline.MAX_DELAY));
+        assertThat(schedule("@daily", "all").catchUp()).isEqualTo(new CatchUp.All());
     }
 
     @ParameterizedTest
@@ -146,14 +112,14 @@ class ScheduleTest {
                 .hasMessageContaining(message);
     }
 
-    private static Schedule schedule(String cron, String missedPolicy) {
+    private static Task schedule(String cron, String missedPolicy) {
         return schedule(Map.of("cron", cron, "zone", "Europe/Berlin", "missed", missedPolicy));
     }
 
-    private static Schedule schedule(Map<String, String> settings) {
+    private static Task schedule(Map<String, String> settings) {
         var values = new HashMap<String, String>();
         settings.forEach((key, value) -> values.put("incumbent.schedules.report." + key, value));
         var config = TestConfig.of(SchedulesConfig.class, values).all();
-        return Schedule.of("report", Objects.requireNonNull(config.get("report")));
+        return Schedule.of("report", Objects.requireNonNull(config.get("report")), /* maxStarts= */ 1);
     }
 }

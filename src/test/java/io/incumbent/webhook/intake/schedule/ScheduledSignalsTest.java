@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.platform.logging.Log;
+import io.incumbent.schedule.Scheduler;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
@@ -41,7 +43,7 @@ class ScheduledSignalsTest {
     private static final Map<String, String> EVERY_MINUTE = Map.of("cron", "* * * * *", "missed", "all");
 
     /** Fires only on leap days, so that no occurrence becomes due while a test runs. */
-    private static final Map<String, String> ALLOW = Map.of("cron", "0 0 29 2 *", "missed", "all");
+    private static final Map<String, String> ALLOW = Map.of("cron", "0 0 29 2 *", "missed", "all", "concurrency", "allow");
 
     private static final Map<String, String> FORBID =
             Map.of("cron", "0 0 29 2 *", "missed", "all", "concurrency", "forbid");
@@ -65,14 +67,14 @@ class ScheduledSignalsTest {
     @Test
     void changedScheduleSkipsEarlierOccurrences() {
         newScheduler(leader, Map.of("cron", "* * * * *", "body", "{\"kind\": \"daily\"}", "source", "clock"))
-                .run();
+                .step();
         assertThat(signalKeys()).isEmpty();
         simulateMissedMinutes(3);
 
         try (var log = new LogCapture(ScheduledSignals.class)) {
             var changed = newScheduler(leader, Map.of("cron", "*/1 * * * *", "source", "clock"));
-            changed.run();
-            changed.run();
+            changed.step();
+            changed.step();
             assertThat(log.lines())
                     .singleElement(as(STRING))
                     .startsWith(
@@ -82,7 +84,7 @@ class ScheduledSignalsTest {
         simulateMissedMinutes(3);
 
         newScheduler(leader, Map.of("cron", "*/1 * * * *", "body", "{\"kind\": \"daily\"}", "source", "clock"))
-                .run();
+                .step();
         assertThat(leader.rows("SELECT d.source, key, convert_from(body, 'UTF8'), content_type, received_term, status"
                         + " FROM signals JOIN deliveries d ON signal = id"))
                 .containsExactly("clock " + latestKey() + " {\"kind\": \"daily\"} application/json 1 QUEUED");
@@ -95,7 +97,7 @@ class ScheduledSignalsTest {
     @Test
     void firesEachOccurrenceOnceAcrossLeaderChanges() throws Exception {
         int minutes = 300;
-        newScheduler(leader, EVERY_MINUTE).run();
+        newScheduler(leader, EVERY_MINUTE).step();
         simulateMissedMinutes(minutes);
         var first = Instant.parse(leader.rows("SELECT to_char(fired_until AT TIME ZONE 'UTC' + interval '1 minute',"
                         + " 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"') FROM schedules")
@@ -106,7 +108,7 @@ class ScheduledSignalsTest {
                     .map(instance -> newScheduler(instance, EVERY_MINUTE))
                     .map(scheduler -> Thread.ofVirtual().start(() -> {
                         while (!stopped.get()) {
-                            scheduler.run();
+                            scheduler.step();
                         }
                     }))
                     .toList();
@@ -136,15 +138,15 @@ class ScheduledSignalsTest {
 
     @Test
     void toleratesClockMovingBackward() {
-        newScheduler(leader, EVERY_MINUTE).run();
+        newScheduler(leader, EVERY_MINUTE).step();
         simulateMissedMinutes(2);
-        newScheduler(leader, EVERY_MINUTE).run();
+        newScheduler(leader, EVERY_MINUTE).step();
         var before = signalKeys();
 
         leader.execute("UPDATE schedules SET fired_until = fired_until + interval '1 year'");
-        newScheduler(leader, EVERY_MINUTE).run();
+        newScheduler(leader, EVERY_MINUTE).step();
         simulateMissedMinutes(3);
-        newScheduler(leader, EVERY_MINUTE).run();
+        newScheduler(leader, EVERY_MINUTE).step();
 
         assertThat(signalKeys())
                 .containsAll(before)
@@ -164,15 +166,15 @@ class ScheduledSignalsTest {
                 var log = new LogCapture(ScheduledSignals.class)) {
             next.acquireLeadership();
             var scheduler = newScheduler(next, FORBID);
-            scheduler.run();
+            scheduler.step();
             leader.execute("UPDATE deliveries SET status = 'COMPLETED', finished_at = now()");
-            scheduler.run(); // A skipped run is not made up later.
+            scheduler.step(); // A skipped run is not made up later.
 
             assertThat(signalKeys()).containsExactly("report@2016-02-29T00:00:00Z");
             assertThat(log.lines())
-                    .hasSize(leapDaysAfter2016().size())
-                    .startsWith("WARN scheduled run skipped key=report@2020-02-29T00:00:00Z signal=" + signal
-                            + " status=" + status + ": an earlier run has not finished");
+                    .containsExactly(("WARN scheduled run skipped key=%s runs=%d: an earlier run has not finished"
+                                    + " (signal %s is %s)")
+                            .formatted(leapDaysAfter2016().getLast(), leapDaysAfter2016().size(), signal, status));
             assertThat(skippedRuns()).isEqualTo(leapDaysAfter2016().size());
         }
     }
@@ -184,7 +186,7 @@ class ScheduledSignalsTest {
         leader.execute("UPDATE deliveries SET status = '" + status + "', finished_at = now()");
 
         try (var log = new LogCapture(ScheduledSignals.class)) {
-            newScheduler(leader, FORBID).run();
+            newScheduler(leader, FORBID).step();
 
             assertThat(log.lines())
                     .contains("WARN scheduled run skipped key=report@2020-02-29T00:00:00Z"
@@ -207,19 +209,47 @@ class ScheduledSignalsTest {
         storeRunOf2016();
         leader.execute("UPDATE signals SET " + change);
 
-        newScheduler(leader, FORBID).run();
+        newScheduler(leader, FORBID).step();
 
         assertThat(signalKeys()).contains(leapDaysAfter2016().getLast());
     }
 
+    @Test
+    void runWaitsForItsPredecessorByDefault() {
+        var schedule = Map.of("cron", "0 0 29 2 *", "missed", "all");
+        newScheduler(leader, schedule).step();
+        leader.execute("UPDATE schedules SET fired_until = '2016-01-01Z'");
+
+        newScheduler(leader, schedule).step();
+
+        assertThat(leader.rows("SELECT ordering_key, held::text FROM deliveries ORDER BY arrival"))
+                .containsExactly("schedule:report false", "schedule:report true", "schedule:report true");
+    }
+
+    @Test
+    void recordsEveryScheduledTime() {
+        var schedule = Map.of("cron", "0 0 29 2 *");
+        newScheduler(leader, schedule).step();
+        leader.execute("UPDATE schedules SET fired_until = '2016-03-01Z'");
+
+        newScheduler(leader, schedule).step();
+
+        assertThat(leader.rows("SELECT result FROM job_runs WHERE job = 'report' ORDER BY due_at"))
+                .hasSameSizeAs(leapDaysAfter2016())
+                .startsWith("missed")
+                .endsWith("queued");
+        assertThat(leader.rows("SELECT kind, names::text FROM schedule_hosts")).containsExactly("signal {report}");
+    }
+
     /** Leaves one queued signal, and all later occurrences as missed. */
     private void storeRunOf2016() {
-        newScheduler(leader, ALLOW).run();
+        newScheduler(leader, ALLOW).step();
         leader.execute("UPDATE schedules SET fired_until = '2016-01-01Z'");
-        newScheduler(leader, ALLOW).run();
-        assertThat(signalKeys()).as("runs accumulate by default").hasSize(3);
+        newScheduler(leader, ALLOW).step();
+        assertThat(signalKeys()).hasSize(3);
         leader.execute("DELETE FROM deliveries USING signals WHERE signal = id AND key > 'report@2017'");
         leader.execute("DELETE FROM signals WHERE key > 'report@2017'");
+        leader.execute("DELETE FROM job_runs WHERE due_at > '2017-01-01Z'");
         leader.execute("UPDATE schedules SET fired_until = '2016-02-29Z'");
     }
 
@@ -271,22 +301,26 @@ class ScheduledSignalsTest {
     /**
      * Creates a scheduler whose clock advances by an hour each time it is read, so that every run checks all schedules.
      */
-    private ScheduledSignals newScheduler(FencedTestLeadership instance, Map<String, String> schedule) {
+    private Scheduler newScheduler(FencedTestLeadership instance, Map<String, String> schedule) {
         var settings = new HashMap<String, String>();
         schedule.forEach((key, value) -> settings.put("incumbent.schedules.report." + key, value));
         var intakeSettings = Map.of("batch-size", "3", "max-body", "20");
         var clockNanos = new AtomicLong();
-        return new ScheduledSignals(
+        var signals = new ScheduledSignals(
                 TestConfig.of(SchedulesConfig.class, settings),
                 IntakeFixture.config(intakeSettings),
                 SignalRequests.parser(intakeSettings).parser,
-                instance,
                 instance.identity(),
-                new ScheduleTable(instance.identity()),
                 TestWriters.newInsert(instance, IntakeFixture.config(intakeSettings)),
                 new SignalIds(),
                 new LocalWakeup(),
-                new IntakeMeters(registry),
-                () -> clockNanos.addAndGet(Duration.ofHours(1).toNanos()));
+                new IntakeMeters(registry));
+        return new Scheduler(
+                signals,
+                instance,
+                instance.connections(),
+                instance.identity(),
+                () -> clockNanos.addAndGet(Duration.ofHours(1).toNanos()),
+                Log.of(ScheduledSignals.class));
     }
 }

@@ -1,0 +1,81 @@
+package io.incumbent.schedule;
+
+import io.incumbent.platform.logging.DurationText;
+import io.incumbent.schedule.Plan.Decision;
+import io.incumbent.schedule.Plan.Verdict;
+import io.incumbent.schedule.Progress.DueRun;
+import io.incumbent.schedule.Task.CatchUp;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides which due runs of a task start, and which are missed or skipped. It uses no I/O and no clock.
+ *
+ * @param loadedAt when this instance loaded the task
+ * @param electedAt the start of the current term
+ */
+record Timetable(Task task, Instant loadedAt, Instant electedAt, Instant now) {
+
+    /** After an outage, only this many of a task's latest scheduled times are recorded. */
+    static final int MAX_BACKLOG = 1000;
+
+    static final Duration MANUAL_DEADLINE = Duration.ofMinutes(5);
+
+    /** @param stored empty for a new task, which has no runs from before now */
+    Plan plan(Optional<Progress> stored) {
+        if (stored.isEmpty()) {
+            return new Plan(task, List.of(), now, /* isComplete= */ true);
+        }
+        var progress = stored.get();
+        boolean rescheduled = !progress.schedule().equals(task.schedule().text());
+        var schedule = rescheduled ? CronSchedule.ofStored(progress.schedule()) : Optional.of(task.schedule());
+        var times = schedule.map(it -> it.latest(MAX_BACKLOG, progress.firedUntil(), now))
+                .orElse(List.of());
+
+        var due = new TreeMap<Instant, DueRun>();
+        times.forEach(time -> due.put(time, new DueRun(time, /* manual= */ false)));
+        progress.pending().forEach(run -> due.put(run.dueAt(), run));
+        var latest = due.values().stream().filter(run -> !run.manual()).reduce((_, later) -> later);
+        var decisions = due.values().stream()
+                .map(run -> decide(run, progress, rescheduled, /* isLatest= */ latest.equals(Optional.of(run))))
+                .toList();
+
+        // A time in the future was written while the clock was wrong.
+        boolean startsOver = rescheduled || progress.firedUntil().isAfter(now);
+        var handledUntil = times.isEmpty() ? progress.firedUntil() : times.getLast();
+        return new Plan(task, decisions, startsOver ? now : handledUntil, /* isComplete= */ true);
+    }
+
+    private Decision decide(DueRun run, Progress progress, boolean rescheduled, boolean isLatest) {
+        if (!run.manual() && run.dueAt().isBefore(progress.suspendedUntil())) {
+            var reason = progress.suspendedReason().map(" (%s)"::formatted).orElse("");
+            return new Decision(run, Verdict.SKIPPED, "the job was suspended" + reason);
+        }
+        boolean redefined = !progress.definition().equals(task.definition()) && !loadedAt.isBefore(run.dueAt());
+        return whyMissed(run, rescheduled || redefined, isLatest)
+                .map(cause -> new Decision(run, Verdict.MISSED, cause))
+                .orElseGet(() -> new Decision(run, Verdict.START, ""));
+    }
+
+    private Optional<String> whyMissed(DueRun run, boolean changed, boolean isLatest) {
+        return switch (task.catchUp()) {
+            case CatchUp.Never _ -> Optional.of("the leader's crontab does not have this job");
+            case CatchUp _ when run.manual() -> ifLate(run, MANUAL_DEADLINE);
+            case CatchUp _ when changed -> Optional.of("its definition was changed before a leader could start it");
+            case CatchUp.All _ -> Optional.empty();
+            case CatchUp _ when !isLatest -> Optional.of("no leader could start it before the next run was due");
+            case CatchUp.Latest(var deadline) -> ifLate(run, deadline);
+            case CatchUp.WithinTerm _ ->
+                run.dueAt().isAfter(electedAt) ? Optional.empty() : Optional.of("there was no leader");
+        };
+    }
+
+    private Optional<String> ifLate(DueRun run, Duration deadline) {
+        return Duration.between(run.dueAt(), now).compareTo(deadline) > 0
+                ? Optional.of("no leader could start it within its deadline of " + DurationText.of(deadline))
+                : Optional.empty();
+    }
+}
