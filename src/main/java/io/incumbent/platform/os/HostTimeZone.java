@@ -66,7 +66,8 @@ public record HostTimeZone(Map<String, String> environment, Path localtime, Path
                 .formatted(source));
     }
 
-    private Optional<ZoneId> ofValue(String text) {
+    /** Interprets a value of {@code TZ} or {@code CRON_TZ}. Returns empty if it identifies no time zone. */
+    public Optional<ZoneId> ofValue(String text) {
         var value = text.startsWith(":") ? text.substring(1) : text;
         if (value.isEmpty()) {
             return Optional.of(UTC);

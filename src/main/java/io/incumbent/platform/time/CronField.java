@@ -11,7 +11,18 @@ import java.util.Locale;
  * @param names the names of the values, starting at {@code min}. The days of the week begin and end with SUN, so that
  *     both SUN-THU and FRI-SUN are valid ranges.
  */
-record CronField(String name, int min, int max, List<String> names) {
+public record CronField(String name, int min, int max, List<String> names) {
+
+    private static final List<String> MONTHS =
+            List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
+
+    private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT", "SUN");
+
+    public static final CronField MINUTE = new CronField("minute", 0, 59, List.of());
+    public static final CronField HOUR = new CronField("hour", 0, 23, List.of());
+    public static final CronField DAY_OF_MONTH = new CronField("day of month", 1, 31, List.of());
+    public static final CronField MONTH = new CronField("month", 1, 12, MONTHS);
+    public static final CronField DAY_OF_WEEK = new CronField("day of week", 0, 7, DAYS);
 
     private static final int INVALID = -1;
     private static final int MAX_STEP = 9999;
@@ -21,7 +32,7 @@ record CronField(String name, int min, int max, List<String> names) {
      *
      * @throws IllegalArgumentException if the text is invalid. The message lists the allowed values.
      */
-    BitSet parse(String text, boolean allowsLongSteps) {
+    public BitSet parse(String text, boolean allowsLongSteps) {
         var values = new BitSet();
         for (var part : text.split(",", -1)) {
             var rangeAndStep = part.split("/", 2);

@@ -9,9 +9,9 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,11 +36,6 @@ public record CronTimes(
         boolean hasWildcardTime,
         ZoneId zone) {
 
-    private static final List<String> MONTHS =
-            List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
-
-    private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT", "SUN");
-
     private static final Map<String, String> MACROS = Map.of(
             "@hourly", "0 * * * *",
             "@daily", "0 0 * * *",
@@ -57,6 +52,11 @@ public record CronTimes(
     private static final int FORWARD = 1;
     private static final int BACKWARD = -1;
 
+    /** Returns the shortcuts, such as {@code @daily}, in alphabetical order. */
+    public static SortedSet<String> shortcuts() {
+        return new TreeSet<>(MACROS.keySet());
+    }
+
     /** @throws IllegalArgumentException if the expression is invalid or never matches */
     public static CronTimes parse(String expression, ZoneId zone) {
         return parse(expression, zone, /* allowsLongSteps= */ false);
@@ -71,8 +71,7 @@ public record CronTimes(
         var text = expression.strip();
         var fields = MACROS.getOrDefault(text, text).split("\\s+", -1);
         if (fields.length != 5) {
-            throw new IllegalArgumentException(
-                    "expected five fields or one of " + String.join(", ", new TreeSet<>(MACROS.keySet())));
+            throw new IllegalArgumentException("expected five fields or one of " + String.join(", ", shortcuts()));
         }
 
         var minute = fields[0];
@@ -81,11 +80,11 @@ public record CronTimes(
         var month = fields[3];
         var dayOfWeek = fields[4].replace('?', '*');
         var times = new CronTimes(
-                new CronField("minute", 0, 59, List.of()).parse(minute, allowsLongSteps),
-                new CronField("hour", 0, 23, List.of()).parse(hour, allowsLongSteps),
-                new CronField("day of month", 1, 31, List.of()).parse(dayOfMonth, allowsLongSteps),
-                new CronField("month", 1, 12, MONTHS).parse(month, allowsLongSteps),
-                new CronField("day of week", 0, 7, DAYS).parse(dayOfWeek, allowsLongSteps),
+                CronField.MINUTE.parse(minute, allowsLongSteps),
+                CronField.HOUR.parse(hour, allowsLongSteps),
+                CronField.DAY_OF_MONTH.parse(dayOfMonth, allowsLongSteps),
+                CronField.MONTH.parse(month, allowsLongSteps),
+                CronField.DAY_OF_WEEK.parse(dayOfWeek, allowsLongSteps),
                 dayOfMonth.startsWith("*") || dayOfWeek.startsWith("*"),
                 minute.startsWith("*") || hour.startsWith("*"),
                 zone);

@@ -10,16 +10,18 @@ import java.util.Optional;
  */
 public record CrontabFile(Path path, boolean system) {
 
+    /** Returns the text of the file without its byte order mark. */
     public String read() throws CrontabException {
-        throw new CrontabException("not implemented");
+        return CrontabReader.read(path);
     }
 
+    /** Parses the result of {@link #read}, and verifies that its users, shells and directories exist on this host. */
     public Crontab parse(String text) throws CrontabException {
-        throw new CrontabException("not implemented");
+        return new CrontabParser(this, Host.ofThisProcess()).parse(text);
     }
 
     /** Returns why the file must not run here, if the host's own cron daemon is running and reads it too. */
     public Optional<String> conflict() {
-        return Optional.empty();
+        return new CronDaemon(Path.of("/")).conflictWith(path);
     }
 }
