@@ -40,7 +40,7 @@ record Command(String text, String input) {
         return command;
     }
 
-    /** Unlike in the command, a backslash cannot be escaped here. Input always ends with a newline. */
+    /** Unlike in the command, a backslash cannot be escaped here. */
     private static String inputOf(String text) {
         var input = new StringBuilder();
         for (int index = 0; index < text.length(); index++) {
@@ -51,7 +51,9 @@ record Command(String text, String input) {
                 input.append(text.charAt(index) == '%' ? '\n' : text.charAt(index));
             }
         }
-        return input.isEmpty() || input.charAt(input.length() - 1) == '\n' ? input.toString() : input + "\n";
+        // Cron completes the last line, unless it is empty or has only backslashes.
+        boolean isComplete = input.substring(input.lastIndexOf("\n") + 1).chars().allMatch(c -> c == '\\');
+        return isComplete ? input.toString() : input + "\n";
     }
 
     private void verify() throws LineException {

@@ -78,7 +78,7 @@ final class CrontabParser {
             return;
         }
         Consumer<String> warnings = message -> problems.warn(number, message);
-        var assignment = Assignment.parse(line);
+        var assignment = Assignment.parse(line, warnings);
         if (assignment.isPresent()) {
             variables.set(assignment.get(), warnings);
             return;

@@ -58,9 +58,9 @@ final class Users {
 
     private User userOf(Optional<Account> account) {
         var home = account.map(Account::home).filter(path -> !path.isEmpty()).orElse("/");
-        var defaults = new HashMap<String, String>();
+        // As in Debian's cron, /etc/environment cannot replace cron's own variables, not even PATH.
+        var defaults = new HashMap<>(host.environment());
         defaults.put("PATH", DEFAULT_PATH);
-        defaults.putAll(host.environment());
         defaults.put("SHELL", host.shell());
         defaults.put("HOME", home);
         account.ifPresent(user -> Variables.USER_NAMES.forEach(name -> defaults.put(name, user.name())));
