@@ -92,8 +92,7 @@ record Firing(Leadership leadership, ScheduleTable table, TaskRunner runner, Age
                     .with("name", task.name())
                     .withQuoted("old", stored.get().schedule())
                     .withQuoted("new", task.schedule().text())
-                    .with("from", reading.now())
-                    .append(": missed runs of the old schedule are skipped"));
+                    .with("from", reading.now()));
         }
         report("scheduled run missed", task, plan.with(Verdict.MISSED));
         report("scheduled run skipped", task, plan.with(Verdict.SKIPPED));

@@ -76,24 +76,31 @@ class GuidesTest {
     @Test
     void cronJob() {
         install("cron-job.md", ALL);
-        hosts.run(guide.next("/etc/cron.d/report"), REPLICAS);
-        awaitOutput("incumbent groups", MONITOR);
+        hosts.run(guide.next("systemctl enable --now incumbent-cron"), REPLICAS);
         hosts.run(guide.next("incumbent-observe"), MONITOR);
         startMonitoring();
+        awaitMail("IncumbentJobFailed");
+
+        awaitOutput("incumbent logs export", MONITOR);
+        hosts.run("touch /srv/orders.csv", REPLICAS);
+        hosts.run(guide.next("incumbent jobs run export"), MONITOR);
+        awaitMail("[RESOLVED] IncumbentJobFailed");
 
         var job = "pgrep --list-full --full '^sleep 40'";
         // The run must not end before it is killed.
         var leader = awaitReplicaThatPrints("pgrep --older 30 --exact sleep >/dev/null || " + job, "sleep");
         assertThat(hosts.output(job, other(leader))).isEmpty();
-        kill(leader, "IncumbentJobFailed");
-        awaitMail("IncumbentJobFailed");
+        hosts.run(guide.next("KILL"), leader);
         await().until(() -> hosts.output(job, other(leader)), output -> output.contains("sleep"));
         assertThat(hosts.output(job, leader)).isEmpty();
-        awaitOutput("incumbent status", MONITOR);
+        var runs = "incumbent runs report --config /etc/incumbent.env";
+        assertThat(hosts.output(runs, MONITOR)).contains("interrupted");
+        hosts.run(guide.next("systemctl start"), leader);
 
-        hosts.run(guide.next("systemctl start cron"), leader);
-        awaitMail("[RESOLVED] IncumbentJobFailed");
-        assertThat(hosts.output("journalctl -t report", other(leader))).contains("report sent");
+        // The shutdown of the new leader waits for its run.
+        hosts.run("systemctl stop incumbent-cron", other(leader));
+        assertThat(hosts.output(runs, MONITOR)).containsOnlyOnce("interrupted");
+        assertThat(hosts.output("journalctl -u incumbent-cron", other(leader))).contains("report sent");
     }
 
     @Test

@@ -245,7 +245,7 @@ public final class ProgramProcess {
     /** Kills and reaps the processes that the supervisor has left behind, and returns whether there were any. */
     private boolean killOrphans() {
         if (hasJobFinished() && supervisor.exitValue() == 0) {
-            return false; // The supervisor has outlived all of the job's processes, so the costly search is unnecessary.
+            return false; // The supervisor has outlived the job's processes, which saves a costly search.
         }
         boolean found = orphans.kill();
         hadOrphans |= found;

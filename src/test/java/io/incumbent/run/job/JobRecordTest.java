@@ -165,6 +165,22 @@ class JobRecordTest {
     }
 
     @Test
+    void missedRunIsListedOnceAndOnlyIfNoHostStartsIt() {
+        var runs = "SELECT result FROM job_runs";
+        for (var age : List.of(ofHours(5), ofHours(5), Duration.ZERO)) {
+            invocation(Optional.empty(), age).monitoring().recordMiss();
+        }
+        Awaitility.await().atMost(Duration.ofSeconds(50)).until(() -> instance.rows(runs).size() >= 2);
+        assertThat(instance.rows(runs)).containsExactly("missed", "missed");
+
+        instance.acquireLeadership();
+        invocation(Optional.empty(), Duration.ZERO).recordRun(Duration.ZERO);
+        invocation(Optional.empty(), Duration.ZERO).monitoring().recordMiss();
+
+        assertThat(instance.rows(runs)).containsExactly("missed");
+    }
+
+    @Test
     void invocationThatWasPausedPastItsStartDeadlineRecordsNoRun() {
         instance.acquireLeadership();
 

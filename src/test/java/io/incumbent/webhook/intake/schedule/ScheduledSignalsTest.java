@@ -76,7 +76,9 @@ class ScheduledSignalsTest {
             changed.step();
             changed.step();
             assertThat(log.lines())
-                    .singleElement(as(STRING))
+                    .hasSize(2)
+                    .anyMatch(line -> line.startsWith("WARN scheduled run missed key=report@"))
+                    .first(as(STRING))
                     .startsWith(
                             "WARN schedule changed name=report old=\"* * * * * UTC\" new=\"*/1 * * * * UTC\" from=20");
         }
