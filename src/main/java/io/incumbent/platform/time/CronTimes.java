@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.Month;
 import java.time.Period;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -88,10 +89,16 @@ public record CronTimes(
                 dayOfMonth.startsWith("*") || dayOfWeek.startsWith("*"),
                 minute.startsWith("*") || hour.startsWith("*"),
                 zone);
-        if (times.next(Instant.EPOCH).isEmpty()) {
+        if (times.needsMissingDay() || times.next(Instant.EPOCH).isEmpty()) {
             throw new IllegalArgumentException("the expression does not match any date");
         }
         return times;
+    }
+
+    /** Recognizes a date such as February 30 without searching the whole calendar. */
+    private boolean needsMissingDay() {
+        return requiresBothDayFields
+                && months.stream().allMatch(month -> Month.of(month).maxLength() < daysOfMonth.nextSetBit(0));
     }
 
     /** Returns the first occurrence after the given time, or empty if there is none. */
@@ -126,11 +133,16 @@ public record CronTimes(
         return months.get(day.getMonthValue()) && dayMatches;
     }
 
-    /** Also returns true for the neighbors of such a day, because a change can skip or repeat midnight. */
+    /** A change that skips or repeats midnight belongs to both days. */
     private boolean hasClockChange(LocalDate day) {
         var start = day.atStartOfDay(ZoneOffset.UTC).toInstant();
         var change = zone.getRules().nextTransition(start.minus(Duration.ofDays(2)));
-        return change != null && change.getInstant().isBefore(start.plus(Duration.ofDays(3)));
+        if (change == null) {
+            return false;
+        }
+        var before = change.getDateTimeBefore().toLocalDate();
+        var after = change.getDateTimeAfter().toLocalDate();
+        return !(day.isBefore(before) && day.isBefore(after)) && !(day.isAfter(before) && day.isAfter(after));
     }
 
     /** Produces the times lazily and in order, so that finding the next one does not compute the whole day. */
