@@ -12,8 +12,8 @@ final class Comments {
     /** An editor produces this when it comments out a job together with its annotation. */
     private static final Pattern DISABLED = Pattern.compile("#\\s*+#[#\\s]*+incumbent:");
 
-    private static final Pattern WORD_AND_OPTION =
-            Pattern.compile("#\\s*+@?([A-Za-z]{7,11}+)(?:\\W++|\\s++cron\\W++)\\w++\\s*+=");
+    private static final Pattern WORD_AND_OPTION = Pattern.compile("#\\s*+[@\\[]?([A-Za-z]{7,11}+)(?:[-\\s]cron)?"
+            + "(?:[\\s:;,]++\\w++|\\W++(?:name|timeout|deadline|output))\\s*+=");
 
     private static final Pattern AFTER_COMMAND = Pattern.compile("#\\s*+incumbent:\\s*+\\w++=");
     private static final int MAX_TYPOS = 2;

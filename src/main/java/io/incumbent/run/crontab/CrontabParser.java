@@ -6,6 +6,7 @@ import io.incumbent.schedule.CronSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ final class CrontabParser {
     static final int MAX_JOBS = 1000;
 
     private static final Pattern INDENTATION = Pattern.compile("^\\s+");
+
+    /** From here on, every time zone only repeats its rules. */
+    private static final Instant FAR_FUTURE = Instant.parse("2100-01-01T00:00:00Z");
 
     private final CrontabFile file;
     private final Host host;
@@ -138,10 +142,11 @@ final class CrontabParser {
         }
     }
 
-    /** Returns empty if the expression, whose fields are valid, matches no date. */
+    /** Returns empty if the expression, whose fields are valid, matches no date, or only times that are skipped. */
     private static Optional<CronSchedule> scheduleOf(String expression, ZoneId zone) {
         try {
-            return Optional.of(new CronSchedule(expression, CronTimes.parseCrontab(expression, zone)));
+            var times = CronTimes.parseCrontab(expression, zone);
+            return times.next(FAR_FUTURE).map(_ -> new CronSchedule(expression, times));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

@@ -23,8 +23,8 @@ record JobLine(List<String> schedule, Optional<String> user, String text) {
     /** With this option, cronie sends mail only after a failure. */
     private static final Pattern MAIL_OPTION = Pattern.compile("^-n(?:[ \\t]+|$)");
 
-    private static final Pattern IN_COMMENT = Pattern.compile(
-            "[#\\s]++-?(?:@(?:reboot|midnight|[a-z]+ly)|(?:[-\\d*~?/,]++\\s++){3}[-\\w*~?/,]++\\s++[-\\w*~?/,]++)\\s++\\S");
+    private static final Pattern IN_COMMENT = Pattern.compile("[#\\s]++-?(?:@(?:reboot|midnight|[a-z]+ly)"
+            + "|(?:[-\\d*~?/,]++\\s++){3}[-\\w*~?/,]++\\s++[-\\w*~?/,]++)\\s++\\S");
 
     /** Returns whether a comment is a job that has been commented out. */
     static boolean isInComment(String comment) {
@@ -75,8 +75,8 @@ record JobLine(List<String> schedule, Optional<String> user, String text) {
                     + " on the leader.");
         }
         if (!CronTimes.shortcuts().contains(word)) {
-            throw new LineException(
-                    "unknown shortcut. Specify five fields or one of %s.".formatted(String.join(", ", CronTimes.shortcuts())));
+            throw new LineException("unknown shortcut. Specify five fields or one of %s."
+                    .formatted(String.join(", ", CronTimes.shortcuts())));
         }
     }
 

@@ -17,7 +17,8 @@ final class JobNames {
         var name = annotated.orElseGet(() -> defaultName(line, command));
         var other = lineByName.putIfAbsent(name, number);
         if (other != null) {
-            throw new LineException("the job on line %d also has the name %s. Rename one of them.".formatted(other, name));
+            throw new LineException(
+                    "the job on line %d also has the name %s. Rename one of them.".formatted(other, name));
         }
         return name;
     }

@@ -60,6 +60,7 @@ record Wrapper(Set<String> flags, Set<String> valued, int operands) {
 
     /** Recognizes {@code --}, {@code --signal=KILL}, {@code -19} and {@code -n19}. */
     private boolean isComplete(String option) {
-        return option.matches("--|--[-a-z]+=.*|-\\d+") || (option.length() > 2 && valued.contains(option.substring(0, 2)));
+        return option.matches("--|--[-a-z]+=.*|-\\d+")
+                || (option.length() > 2 && valued.contains(option.substring(0, 2)));
     }
 }
