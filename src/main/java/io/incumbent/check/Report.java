@@ -5,11 +5,20 @@ import io.incumbent.platform.logging.LogText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The output of {@code incumbent check}. Secrets are redacted in both formats. */
-public record Report(List<Setting> settings, List<Result> results) {
+/**
+ * The output of {@code incumbent check}. Secrets are redacted in both formats.
+ *
+ * @param jobs the jobs of the crontab, or empty if none was checked
+ */
+public record Report(List<Setting> settings, List<Result> results, Optional<List<PlannedJob>> jobs) {
+
+    public Report(List<Setting> settings, List<Result> results) {
+        this(settings, results, Optional.empty());
+    }
 
     /** Returns 1 if a check failed, and 0 otherwise. */
     public int exitCode() {
@@ -22,7 +31,9 @@ public record Report(List<Setting> settings, List<Result> results) {
             var value = setting.value().map(LogText::oneLine).map("="::concat).orElse(" is not set");
             text.append("  %s%s (%s)\n".formatted(setting.key(), value, setting.origin()));
         }
-        text.append(settings.isEmpty() ? "  (none)\n" : "").append("\nChecks:\n");
+        text.append(settings.isEmpty() ? "  (none)\n" : "");
+        jobs.ifPresent(list -> text.append("\nJobs:\n").append(PlannedJob.toText(list)));
+        text.append("\nChecks:\n");
         int width = results.stream()
                 .mapToInt(result -> result.name().length())
                 .max()
@@ -54,10 +65,12 @@ public record Report(List<Setting> settings, List<Result> results) {
                 .filter(status -> count(status) > 0)
                 .findFirst()
                 .orElse(Status.OK);
-        return new JsonObject()
+        var json = new JsonObject()
                 .put("status", worst.code())
                 .put("checks", checks)
                 .put("settings", values);
+        jobs.ifPresent(list -> json.put("jobs", new JsonArray(list.stream().map(PlannedJob::toJson).toList())));
+        return json;
     }
 
     private long count(Status status) {

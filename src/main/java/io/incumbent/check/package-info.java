@@ -12,7 +12,7 @@
  *       the secrets.
  *   <li><b>Checking the stores.</b> See the {@code store} package.
  *   <li><b>Checking the rest.</b> {@code ConfigChecks} and {@code StartupWarnings} cover the settings, and the other
- *       classes cover the targets, the authentication, the ports and the local files.
+ *       classes cover the targets, the authentication, the ports, the local files and a crontab.
  * </ul>
  *
  * <p>The rules and messages belong to the packages that enforce them at startup. The checks reuse them through

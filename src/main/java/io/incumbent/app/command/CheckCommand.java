@@ -4,6 +4,7 @@ import io.incumbent.app.startup.Launcher;
 import io.incumbent.app.startup.StartupErrorMessage;
 import io.incumbent.check.Checklist;
 import io.incumbent.check.ConfigChecks;
+import io.incumbent.check.CrontabCheck;
 import io.incumbent.check.PortChecks;
 import io.incumbent.check.Report;
 import io.incumbent.check.Result;
@@ -14,9 +15,11 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.config.EnvironmentCheck;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.file.ConfigFiles;
+import io.incumbent.run.crontab.CrontabFile;
 import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -99,10 +102,14 @@ public class CheckCommand {
                 EnvironmentCheck.findIgnoredVariables(environment)));
         results.addAll(ConfigChecks.files(CheckCommand::loadFiles));
         results.addAll(otherResults);
+        var crontab = options.crontab()
+                .map(cron -> new CrontabFile(cron.file().toAbsolutePath(), cron.system()))
+                .map(file -> CrontabCheck.of(file, settings, Instant.now()));
+        crontab.map(CrontabCheck::results).ifPresent(results::addAll);
         var shown = settings.stream()
                 .filter(setting -> options.showDefaults() || !setting.isDefault())
                 .toList();
-        var report = new Report(shown, results);
+        var report = new Report(shown, results, crontab.map(CrontabCheck::jobs));
         System.out.print(options.json() ? report.toJson().encodePrettily() + "\n" : report.toText());
         System.out.flush();
         return report.exitCode();

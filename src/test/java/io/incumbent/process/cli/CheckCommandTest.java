@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code incumbent check} as a process. */
@@ -245,6 +247,18 @@ class CheckCommandTest {
     }
 
     /** Returns the output, including standard error. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void listsJobsOfCrontabWithoutStoreSettings(@TempDir Path directory) throws Exception {
+        var file = Files.writeString(directory.resolve("jobs"), "# incumbent: name=backup\n@daily backup " + SECRET);
+        try (var cluster = InstanceCluster.of(Map.of())) {
+            var report = new JsonObject(run(cluster, Map.of(), 1, "check", "--json", "--crontab", file.toString()));
+
+            assertThat(fields(report, "checks", "name", "status")).contains("crontab ok", "crontab.daemon ok");
+            assertThat(fields(report, "jobs", "name", "line")).containsExactly("backup 2");
+        }
+    }
+
     private static String run(InstanceCluster cluster, Map<String, String> settings, int exitCode, String... arguments)
             throws IOException {
         var output = cluster.execute(settings, exitCode, arguments);
