@@ -26,6 +26,8 @@ public enum Program {
     REDIS_SERVER("redis-server"),
     REDIS_CLI("redis-cli"),
     CADDY("caddy"),
+    /** Debian's cron daemon. */
+    CRON("cron"),
     ETCD("etcd"),
     HAPROXY("haproxy"),
     NGINX("nginx"),
