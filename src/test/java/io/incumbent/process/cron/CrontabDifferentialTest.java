@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -127,7 +128,9 @@ class CrontabDifferentialTest {
         var host = createHost(directory);
         command.addAll(host.commandPrefix("cron"));
         command.addAll(List.of("env", "-i", Program.CRON.path(), "-f"));
-        var prefix = host.commandPrefix("incumbent").toArray(String[]::new);
+        // A job that needs no other user keeps the groups of the service, so set them as a service manager would.
+        var prefix = Stream.concat(host.commandPrefix("incumbent").stream(), Stream.of("setpriv", "--groups=0"))
+                .toArray(String[]::new);
         try (var processes = ProcessGroup.named("incumbent-cron").open();
                 var redis = RedisServer.start();
                 var cluster = InstanceCluster.stable(redis, Map.of(), prefix)) {
