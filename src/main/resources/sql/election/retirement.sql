@@ -39,3 +39,16 @@ SELECT r.instance, ceil(extract(epoch FROM least(r.until, '9999-01-01') - statem
        EXISTS (SELECT FROM recorded) OR EXISTS (SELECT FROM latest)
            OR EXISTS (SELECT FROM leadership_orders WHERE group_name = :group_name AND action = 'retire') AS known
   FROM (SELECT) route LEFT JOIN running r ON true;
+
+-- name: has_crontab_jobs
+-- The command also runs before migration 32.
+SELECT to_regclass('job_runs') IS NOT NULL AS migrated;
+
+-- name: retire_crontab_jobs
+-- The previous statement has deleted the instances, unless the group may still be running.
+UPDATE schedules SET retired_at = clock_timestamp()
+ WHERE (group_name, name) IN (
+       SELECT group_name, name FROM schedules
+        WHERE group_name = :group_name AND kind = 'cron' AND retired_at IS NULL
+          AND NOT EXISTS (SELECT FROM instance_metadata WHERE group_name = :group_name)
+        ORDER BY name FOR UPDATE);

@@ -18,6 +18,10 @@ public record Retirement(String group, String hostname, String reason, boolean r
 
     private static final SqlStatement LOCK_JOBS = SqlStatement.load("election/retirement.sql", "lock_jobs");
     private static final SqlStatement RETIRE = SqlStatement.load("election/retirement.sql", "retire");
+    private static final SqlStatement HAS_CRONTAB_JOBS =
+            SqlStatement.load("election/retirement.sql", "has_crontab_jobs");
+    private static final SqlStatement RETIRE_CRONTAB_JOBS =
+            SqlStatement.load("election/retirement.sql", "retire_crontab_jobs");
 
     public sealed interface Result {}
 
@@ -37,8 +41,12 @@ public record Retirement(String group, String hostname, String reason, boolean r
                 .with("reason", reason)
                 .with("ride_through", rideThrough)
                 .with("outage_limit_ms", outageLimit);
+        var statements = LOCK_JOBS.then(retire);
+        if (HAS_CRONTAB_JOBS.queryOne(connection, row -> row.getBoolean("migrated"))) {
+            statements = statements.then(RETIRE_CRONTAB_JOBS.with("group_name", group));
+        }
         connection.setAutoCommit(false);
-        return LOCK_JOBS.then(retire).thenCommit().queryOne(connection, Retirement::readResult);
+        return statements.thenCommit().queryOne(connection, Retirement::readResult);
     }
 
     private static Result readResult(ResultSet row) throws SQLException {
