@@ -50,6 +50,13 @@ class AccessRules implements Visibility {
             "Remote clients need a viewer token, but no tokens are configured. Set incumbent.access.viewers-file"
                     + " to a file containing one token per line, or connect from localhost.");
 
+    private static final Problem OUTPUT_DISABLED = Problem.of(
+            403,
+            "closed",
+            "Reading the output of a job needs a viewer token, but no tokens are configured. Set"
+                    + " incumbent.access.viewers-file to a file containing one token per line, or run"
+                    + " 'incumbent logs' with the PostgreSQL settings.");
+
     private final BearerIdentityProvider identityProvider;
     private final OriginResolver origins;
     private final boolean bearerEnabled;
@@ -70,7 +77,7 @@ class AccessRules implements Visibility {
                 origins,
                 ConfigUtils.isProfileActive("prod"),
                 registry.counter("incumbent.authentications.refused", "api", "queue"));
-        // An observer serves only the status. Unless that requires a token, the configured tokens protect nothing.
+        // With this setting, the configured tokens protect only the output of jobs and the commands for them.
         if (runMode == RunMode.OBSERVE && identityProvider.isConfigured() && authenticationDisabled) {
             Log.of(AccessRules.class)
                     .warn(LogMessage.of("access tokens are configured, but the observer serves all groups without one."
@@ -100,6 +107,7 @@ class AccessRules implements Visibility {
             case PUBLIC, SEND_SIGNALS -> Optional.empty();
             case VIEW_DETAILS -> detailsRequireToken ? Optional.of(Role.VIEWER) : Optional.empty();
             case VIEW_INSTANCES -> detailsRequireToken || bearerEnabled ? Optional.of(Role.VIEWER) : Optional.empty();
+            case READ_OUTPUT -> Optional.of(Role.VIEWER);
             case READ_SIGNALS -> queueRequiresToken ? Optional.of(Role.VIEWER) : Optional.empty();
             case PROCESS_SIGNALS -> queueRequiresToken ? Optional.of(Role.WORKER) : Optional.empty();
             case OPERATE -> Optional.of(Role.OPERATOR);
@@ -140,8 +148,11 @@ class AccessRules implements Visibility {
             return OPERATORS_DISABLED;
         }
         if (!identityProvider.isConfigured()) {
-            boolean needsQueue = permission == Permission.READ_SIGNALS || permission == Permission.PROCESS_SIGNALS;
-            return needsQueue ? QUEUE_DISABLED : REMOTE_VIEWERS_DISABLED;
+            return switch (permission) {
+                case READ_SIGNALS, PROCESS_SIGNALS -> QUEUE_DISABLED;
+                case READ_OUTPUT -> OUTPUT_DISABLED;
+                default -> REMOTE_VIEWERS_DISABLED;
+            };
         }
 
         rejections.increment();

@@ -3,6 +3,7 @@ package io.incumbent.api.access;
 import static io.incumbent.api.access.Permission.OPERATE;
 import static io.incumbent.api.access.Permission.PROCESS_SIGNALS;
 import static io.incumbent.api.access.Permission.PUBLIC;
+import static io.incumbent.api.access.Permission.READ_OUTPUT;
 import static io.incumbent.api.access.Permission.READ_SIGNALS;
 import static io.incumbent.api.access.Permission.SEND_SIGNALS;
 import static io.incumbent.api.access.Permission.VIEW_DETAILS;
@@ -26,6 +27,8 @@ public final class Endpoints {
     private static final List<String> HISTORY_PARAMETERS =
             List.of("instance", "reason", "from", "to", "cursor", "limit");
 
+    private static final List<String> RUN_PARAMETERS = List.of("job", "result", "from", "to", "cursor", "limit");
+
     /** The endpoints on the API port. */
     public static final Endpoints MAIN = new Endpoints(List.of(
             new Endpoint(GET, "/", PUBLIC),
@@ -43,6 +46,12 @@ public final class Endpoints {
             new Endpoint(GET, "/instances", VIEW_INSTANCES, "stale-after"),
             new Endpoint(POST, "/instances/{id}/cordon", OPERATE),
             new Endpoint(POST, "/instances/{id}/uncordon", OPERATE),
+            new Endpoint(GET, "/jobs", VIEW_INSTANCES),
+            new Endpoint(POST, "/jobs/{name}/run", OPERATE),
+            new Endpoint(POST, "/jobs/{name}/suspend", OPERATE),
+            new Endpoint(POST, "/jobs/{name}/resume", OPERATE),
+            new Endpoint(GET, "/runs", VIEW_INSTANCES, RUN_PARAMETERS),
+            new Endpoint(GET, "/runs/{id}/output", READ_OUTPUT),
             new Endpoint(GET, "/coordinator/metrics", VIEW_DETAILS),
             new Endpoint(GET, "/health/db", PUBLIC),
             new Endpoint(GET, "/access", PUBLIC),
@@ -74,6 +83,13 @@ public final class Endpoints {
             new Endpoint(GET, "/access", PUBLIC),
             new Endpoint(GET, "/runbooks", PUBLIC),
             new Endpoint(GET, "/groups", VIEW_INSTANCES),
+            new Endpoint(GET, "/runs", VIEW_INSTANCES, RUN_PARAMETERS),
+            new Endpoint(GET, "/groups/{group}/jobs", VIEW_INSTANCES),
+            new Endpoint(POST, "/groups/{group}/jobs/{name}/run", OPERATE),
+            new Endpoint(POST, "/groups/{group}/jobs/{name}/suspend", OPERATE),
+            new Endpoint(POST, "/groups/{group}/jobs/{name}/resume", OPERATE),
+            new Endpoint(GET, "/groups/{group}/runs", VIEW_INSTANCES, RUN_PARAMETERS),
+            new Endpoint(GET, "/groups/{group}/runs/{id}/output", READ_OUTPUT),
             new Endpoint(GET, "/groups/{group}/status", VIEW_INSTANCES),
             new Endpoint(GET, "/groups/{group}/leadership/history", VIEW_INSTANCES, HISTORY_PARAMETERS)));
 

@@ -17,6 +17,9 @@ public enum Permission {
     /** List all instances. With bearer authentication, even local callers need a token. */
     VIEW_INSTANCES,
 
+    /** Read the output of jobs, which can contain secrets. Every caller needs a token, whatever the configuration. */
+    READ_OUTPUT,
+
     /** Read signals, including their keys and bodies. */
     READ_SIGNALS,
 

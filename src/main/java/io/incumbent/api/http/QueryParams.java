@@ -5,6 +5,9 @@ import static java.time.temporal.ChronoUnit.MICROS;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.schedule.query.ResultCode;
+import io.incumbent.schedule.query.RunFilter;
+import io.incumbent.schedule.query.RunPosition;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.quarkus.runtime.configuration.DurationConverter;
 import jakarta.ws.rs.core.Response;
@@ -17,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -34,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public record QueryParams(Map<String, List<String>> parameters) {
 
     public static final int MAX_SOURCE_LENGTH = 200;
+    public static final int MAX_JOB_NAME_LENGTH = 200;
 
     /** The longest idempotency key that a sender can supply. */
     private static final int MAX_KEY_LENGTH = 255;
@@ -196,5 +201,15 @@ public record QueryParams(Map<String, List<String>> parameters) {
 
     public Filter historyFilter() {
         return new Filter(instance(), reason(), from(), to(), historyCursor());
+    }
+
+    public RunFilter runFilter() {
+        var results = parameter("result", "one of " + String.join(", ", ResultCode.selectors()), ResultCode::select);
+        return new RunFilter(
+                singleLineParameter("job", "a job name", MAX_JOB_NAME_LENGTH),
+                results.orElse(Set.of()),
+                from(),
+                to(),
+                parameter("cursor", CURSOR_DESCRIPTION, RunPosition::parse));
     }
 }

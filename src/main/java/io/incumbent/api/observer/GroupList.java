@@ -1,13 +1,14 @@
 package io.incumbent.api.observer;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.incumbent.api.jobs.Job;
+import io.incumbent.api.jobs.JobHealth;
 import io.incumbent.api.status.DeliveryFindings;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.status.Evidence;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.JobStatus;
-import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.election.status.WorkHealth;
 import io.incumbent.election.store.StoreError;
@@ -48,6 +49,8 @@ public record GroupList(Instant asOf, List<Entry> groups) {
             int standbys,
             @Nullable JobRun lastRun,
             @Nullable JobStatus job,
+            JobHealth.@Nullable Counts jobs,
+            @JsonIgnore List<Job> crontab,
             @JsonIgnore Optional<Integer> lastExitCode,
             @JsonIgnore long consecutiveFailures,
             @JsonIgnore Set<StoreError> storeErrors,
@@ -63,8 +66,9 @@ public record GroupList(Instant asOf, List<Entry> groups) {
         var groups = StatusReader.allGroups(runner);
         var deliveries = DeliveryState.readEach(
                 runner, EachGroup.named(groups.stream().map(Evidence::group).toList()));
+        var jobs = JobHealth.readAll(runner);
         var entries = groups.stream()
-                .map(evidence -> evaluate(evidence, deliveries.apply(evidence.group())))
+                .map(evidence -> evaluate(evidence, deliveries.apply(evidence.group()), jobs.apply(evidence.group())))
                 // Groups with problems come first. The sort is stable, so each part stays sorted by name.
                 .sorted(Comparator.comparing(entry -> entry.problems().isEmpty()))
                 .toList();
@@ -84,8 +88,8 @@ public record GroupList(Instant asOf, List<Entry> groups) {
         return errors.explain(failure).withoutRetry().text();
     }
 
-    private static Entry evaluate(Evidence evidence, DeliveryState deliveries) {
-        var status = StatusEvaluator.evaluate(evidence, DeliveryFindings.of(deliveries));
+    private static Entry evaluate(Evidence evidence, DeliveryState deliveries, JobHealth jobs) {
+        var status = jobs.evaluate(evidence, DeliveryFindings.of(deliveries));
         var runs = status.job() == null ? List.<JobRun>of() : evidence.runs();
         return new Entry(
                 status.group(),
@@ -97,6 +101,8 @@ public record GroupList(Instant asOf, List<Entry> groups) {
                 Objects.requireNonNullElse(status.standbys(), 0),
                 runs.isEmpty() ? null : runs.getFirst(),
                 status.job(),
+                jobs.counts().orElse(null),
+                jobs.jobs(),
                 JobRun.lastWithResult(runs).map(JobRun::exitCode),
                 status.state() == GroupStatus.State.IDLE ? 0 : new WorkHealth(evidence.work()).consecutiveFailures(),
                 storeErrors(status),

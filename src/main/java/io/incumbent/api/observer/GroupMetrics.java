@@ -1,5 +1,6 @@
 package io.incumbent.api.observer;
 
+import io.incumbent.api.jobs.Job;
 import io.incumbent.api.observer.GroupList.Entry;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.status.JobStatus;
@@ -9,6 +10,7 @@ import io.prometheus.client.GaugeMetricFamily;
 import io.quarkus.runtime.Startup;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,19 @@ import java.util.function.Function;
 @Startup
 final class GroupMetrics extends Collector implements Collector.Describable {
 
-    private record Metric(String name, String help, Function<Entry, Optional<? extends Number>> value) {}
+    /** @param ofCrontabJob the value for a job of a crontab, whose series also has the label {@code job_name} */
+    private record Metric(
+            String name,
+            String help,
+            Function<Entry, Optional<? extends Number>> value,
+            Function<Job, Optional<? extends Number>> ofCrontabJob) {
+
+        Metric(String name, String help, Function<Entry, Optional<? extends Number>> value) {
+            this(name, help, value, _ -> Optional.empty());
+        }
+    }
+
+    private static final List<String> JOB_LABELS = List.of("group", "job_name");
 
     private static final List<Metric> PER_GROUP = List.of(
             new Metric(
@@ -38,17 +52,23 @@ final class GroupMetrics extends Collector implements Collector.Describable {
             new Metric(
                     "incumbent_job_failed",
                     "1 if the last run failed or could not start, otherwise 0",
-                    group -> jobOf(group).map(job -> job.failed() ? 1 : 0)),
+                    group -> jobOf(group).map(job -> job.failed() ? 1 : 0),
+                    job -> Optional.of(job.failed() ? 1 : 0)),
             new Metric(
                     "incumbent_job_overdue",
-                    "1 if the job hangs or has not succeeded as often as --expect-every requires, otherwise 0",
-                    group -> jobOf(group).map(job -> job.overdue() ? 1 : 0)),
+                    "1 if the job hangs or has not succeeded as often as its schedule requires, otherwise 0",
+                    group -> jobOf(group).map(job -> job.overdue() ? 1 : 0),
+                    job -> Optional.of(job.overdue() ? 1 : 0)),
             new Metric(
                     "incumbent_job_last_success_timestamp_seconds",
                     "Unix time at which the last successful run ended",
-                    group -> jobOf(group).map(JobStatus::lastSuccessAt).map(time -> time.toEpochMilli() / 1e3)),
+                    group -> jobOf(group).map(JobStatus::lastSuccessAt).map(GroupMetrics::unixTime),
+                    job -> Optional.ofNullable(job.lastSuccessAt()).map(GroupMetrics::unixTime)),
             new Metric(
-                    "incumbent_job_last_exit_code", "Exit code of the last run that has ended", Entry::lastExitCode));
+                    "incumbent_job_last_exit_code",
+                    "Exit code of the last run that has ended",
+                    Entry::lastExitCode,
+                    Job::lastExitCode));
 
     private final GroupListCache cache;
 
@@ -65,6 +85,10 @@ final class GroupMetrics extends Collector implements Collector.Describable {
 
     private static Optional<JobStatus> jobOf(Entry group) {
         return Optional.ofNullable(group.job());
+    }
+
+    private static double unixTime(Instant time) {
+        return time.toEpochMilli() / 1e3;
     }
 
     /** Without this method, the registration would call {@link #collect}, which waits for PostgreSQL. */
@@ -96,10 +120,18 @@ final class GroupMetrics extends Collector implements Collector.Describable {
                 metric.value()
                         .apply(group)
                         .ifPresent(value -> family.addMetric(List.of(group.group()), value.doubleValue()));
+                group.crontab().forEach(job -> addCrontabJob(family, metric, job));
             }
             families.add(family);
         }
         return families;
+    }
+
+    private static void addCrontabJob(GaugeMetricFamily family, Metric metric, Job job) {
+        metric.ofCrontabJob()
+                .apply(job)
+                .ifPresent(value -> family.samples.add(new MetricFamilySamples.Sample(
+                        metric.name(), JOB_LABELS, List.of(job.group(), job.name()), value.doubleValue())));
     }
 
     private static GaugeMetricFamily storeErrors(List<Entry> groups) {

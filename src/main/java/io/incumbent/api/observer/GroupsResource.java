@@ -76,12 +76,16 @@ class GroupsResource {
         return query(group, database -> database.history(params.historyFilter(), params.limit()));
     }
 
-    private JsonNode query(String group, Function<DatabaseOnlyStatus, JsonNode> query) {
+    static String requireValid(String group) {
         if (!ConfigRules.isValidName(group)) {
             throw new ProblemException(NO_SUCH_GROUP);
         }
+        return group;
+    }
+
+    private JsonNode query(String group, Function<DatabaseOnlyStatus, JsonNode> query) {
         try {
-            return query.apply(new DatabaseOnlyStatus(runner.forGroup(group), json));
+            return query.apply(new DatabaseOnlyStatus(runner.forGroup(requireValid(group)), json));
         } catch (DatabaseUnavailableException e) {
             cache.logFailure(e);
             throw new ProblemException(UNAVAILABLE);

@@ -84,7 +84,8 @@ public final class DatabaseOnlyOperator {
         };
     }
 
-    private String describeCaller() throws SQLException {
+    /** Describes this process and its database role for the audit trail. */
+    public String describeCaller() throws SQLException {
         var role = connections.withConnection(
                 connection -> SELECT_ROLE.queryOne(connection, row -> row.getString("role")));
         return LogText.oneLine(identity.hostname() + " databaseRole=" + role);

@@ -1,6 +1,7 @@
 package io.incumbent.api.status;
 
 import io.incumbent.api.http.QueryParams;
+import io.incumbent.api.jobs.JobService;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Position;
@@ -34,16 +35,19 @@ class HistoryResource {
     private final StatusReader reader;
     private final SignalQueries signalQueries;
     private final SignalsConfig signalsConfig;
+    private final JobService jobs;
 
     HistoryResource(
             Leadership leadership,
             LeadershipQueries leadershipQueries,
             SignalQueries signalQueries,
-            SignalsConfig signalsConfig) {
+            SignalsConfig signalsConfig,
+            JobService jobs) {
         this.leadership = leadership;
         this.reader = new StatusReader(leadershipQueries, () -> Optional.of(leadership.state()));
         this.signalQueries = signalQueries;
         this.signalsConfig = signalsConfig;
+        this.jobs = jobs;
     }
 
     /** Succeeds even if PostgreSQL is unavailable, because that is when operators need it most. */
@@ -52,10 +56,11 @@ class HistoryResource {
     public StatusResponse status() {
         var group = leadership.state().group();
         try {
-            return StatusResponse.of(reader.evidence(group, Optional.of(leaderlessImpact())), signalQueries);
+            var evidence = reader.evidence(group, Optional.of(leaderlessImpact()));
+            return StatusResponse.of(evidence, signalQueries, jobs::health);
         } catch (DatabaseUnavailableException | PoolExhaustedException e) {
             LOG.debug("failed to query the status of the group", e);
-            return StatusResponse.withoutDeliveries(reader.evidenceWithoutDatabase(group));
+            return StatusResponse.ofElection(reader.evidenceWithoutDatabase(group));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.incumbent.api.status;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.incumbent.api.jobs.JobHealth;
 import io.incumbent.election.status.Evidence;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.StatusEvaluator;
@@ -10,32 +11,44 @@ import io.incumbent.webhook.query.DeliveryHealth;
 import io.incumbent.webhook.query.DeliveryState;
 import io.incumbent.webhook.query.SignalQueries;
 import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * The response of {@code GET /status}: the status of the election, and how deliveries affect its verdict.
+ * The response of {@code GET /status}: the status of the election, and how deliveries and jobs affect its verdict.
  *
  * @param deliveries empty if PostgreSQL could not be queried
+ * @param jobs empty if the group has no crontab, or if PostgreSQL could not be queried
  */
 @RegisterForReflection
-public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<DeliveryHealth> deliveries) {
+public record StatusResponse(
+        @JsonUnwrapped GroupStatus election, Optional<DeliveryHealth> deliveries, Optional<JobHealth.Counts> jobs) {
 
-    /** Queries the health of the deliveries. If that fails, the status of the election is still returned. */
-    static StatusResponse of(Evidence evidence, SignalQueries queries) {
+    /** Queries the health of the deliveries and the jobs. If one query fails, the rest is still returned. */
+    static StatusResponse of(Evidence evidence, SignalQueries queries, Function<String, JobHealth> jobHealth) {
         if (evidence.snapshot().isEmpty()) {
-            return withoutDeliveries(evidence);
+            return ofElection(evidence);
         }
+        var deliveries = tryQuery(queries::health);
+        var findings = deliveries
+                .map(health -> new DeliveryState(health.failing(), health.dead(), health.pauses(), health.rejected()))
+                .map(DeliveryFindings::of)
+                .orElse(List.of());
+        var jobs = tryQuery(() -> jobHealth.apply(evidence.group())).orElse(JobHealth.NONE);
+        return new StatusResponse(jobs.evaluate(evidence, findings), deliveries, jobs.counts());
+    }
+
+    private static <T> Optional<T> tryQuery(Supplier<T> query) {
         try {
-            var health = queries.health();
-            var findings = DeliveryFindings.of(
-                    new DeliveryState(health.failing(), health.dead(), health.pauses(), health.rejected()));
-            return new StatusResponse(StatusEvaluator.evaluate(evidence, findings), Optional.of(health));
+            return Optional.of(query.get());
         } catch (DatabaseUnavailableException | PoolExhaustedException _) {
-            return withoutDeliveries(evidence);
+            return Optional.empty();
         }
     }
 
-    static StatusResponse withoutDeliveries(Evidence evidence) {
-        return new StatusResponse(StatusEvaluator.evaluate(evidence), Optional.empty());
+    static StatusResponse ofElection(Evidence evidence) {
+        return new StatusResponse(StatusEvaluator.evaluate(evidence), Optional.empty(), Optional.empty());
     }
 }

@@ -49,7 +49,7 @@ public record Finding(
         return new Finding(reason, label, state, problem, Optional.of(text), runbook);
     }
 
-    Finding withRunbook(String alert) {
+    public Finding withRunbook(String alert) {
         return new Finding(reason, label, state, problem, action, Optional.of(alert));
     }
 }

@@ -17,7 +17,10 @@ import org.apache.commons.lang3.compare.ComparableUtils;
  *
  * @param runs the most recent runs, newest first
  */
-record JobDeadline(JobRecord job, List<JobRun> runs) {
+public record JobDeadline(JobRecord job, List<JobRun> runs) {
+
+    /** A run that has not ended. */
+    public record ActiveRun(Instant startedAt, Optional<Duration> timeout) {}
 
     /** Even a punctual job starts a little late, so its grace period is a tenth of the time between two runs. */
     private static final int GRACE_DIVISOR = 10;
@@ -42,25 +45,30 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
 
     private Instant intervalDeadline(Duration interval, Instant since) {
         var due = since.plus(interval).plus(interval.dividedBy(GRACE_DIVISOR));
-        return postponeForCurrentRun(due, /* limitWithoutTimeout= */ due);
+        return postpone(due, activeRun(), /* limitWithoutTimeout= */ due);
     }
 
     private Instant cronDeadline(Recurrence.Cron cron, Instant since) {
         // If a host's clock is ahead of the database's, its run can end before the scheduled time that it belongs to.
         var coveredUntil = successfulRun()
                 .map(run -> ScheduledTime.covering(run.startedAt(), cron).at());
-        var scheduled = cron.next(coveredUntil.filter(since::isBefore).orElse(since));
+        return ofSchedule(cron, coveredUntil.filter(since::isBefore).orElse(since), activeRun());
+    }
+
+    /** Returns when a job is overdue if it does not succeed for its first scheduled time after {@code since}. */
+    public static Instant ofSchedule(Recurrence.Cron cron, Instant since, Optional<ActiveRun> active) {
+        var scheduled = cron.next(since);
         var following = cron.next(scheduled);
         long grace = Math.clamp(
                 Duration.between(scheduled, following).toSeconds() / GRACE_DIVISOR,
                 MIN_CRON_GRACE.toSeconds(),
                 MAX_CRON_GRACE.toSeconds());
-        return postponeForCurrentRun(scheduled.plusSeconds(grace), /* limitWithoutTimeout= */ following);
+        return postpone(scheduled.plusSeconds(grace), active, /* limitWithoutTimeout= */ following);
     }
 
     /** A run that started by the due time has until its timeout to succeed, or until the given limit if it has none. */
-    private Instant postponeForCurrentRun(Instant due, Instant limitWithoutTimeout) {
-        var run = currentRun().orElse(null);
+    private static Instant postpone(Instant due, Optional<ActiveRun> active, Instant limitWithoutTimeout) {
+        var run = active.orElse(null);
         if (run == null || run.startedAt().isAfter(due)) {
             return due;
         }
@@ -75,6 +83,10 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
             return Optional.empty();
         }
         return job.blocked().filter(blocked -> blocked.term() == run.term()).map(JobRecord.Blocked::since);
+    }
+
+    private Optional<ActiveRun> activeRun() {
+        return currentRun().map(run -> new ActiveRun(run.startedAt(), run.timeout()));
     }
 
     private Optional<JobRun> currentRun() {

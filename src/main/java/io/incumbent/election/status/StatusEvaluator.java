@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Computes the status of a group from the evidence, without I/O or a clock.
@@ -34,8 +35,9 @@ public final class StatusEvaluator {
     private final ElectionFindings election;
     private final WorkHealth work;
     private final JobActivity jobActivity;
+    private final List<Finding> jobFindings;
 
-    private StatusEvaluator(Evidence evidence) {
+    private StatusEvaluator(Evidence evidence, List<Finding> crontabFindings) {
         this.evidence = evidence;
         this.local = evidence.local();
         this.term = evidence.snapshot().flatMap(GroupSnapshot::term);
@@ -49,6 +51,8 @@ public final class StatusEvaluator {
         this.election = new ElectionFindings(evidence, standbys);
         this.work = new WorkHealth(evidence.work());
         this.jobActivity = new JobActivity(evidence, leader);
+        this.jobFindings = Stream.concat(jobActivity.findings().stream(), crontabFindings.stream())
+                .toList();
     }
 
     public static GroupStatus evaluate(Evidence evidence) {
@@ -57,7 +61,12 @@ public final class StatusEvaluator {
 
     /** @param otherFindings findings from outside the election, which are less urgent than its own */
     public static GroupStatus evaluate(Evidence evidence, List<Finding> otherFindings) {
-        return new StatusEvaluator(evidence).status(otherFindings);
+        return evaluate(evidence, List.of(), otherFindings);
+    }
+
+    /** @param crontabFindings findings about crontabs and schedules, which are as urgent as those about a job */
+    public static GroupStatus evaluate(Evidence evidence, List<Finding> crontabFindings, List<Finding> otherFindings) {
+        return new StatusEvaluator(evidence, crontabFindings).status(otherFindings);
     }
 
     private GroupStatus status(List<Finding> otherFindings) {
@@ -126,7 +135,7 @@ public final class StatusEvaluator {
         // Describe the failover only if it is not paused, and no finding so far has determined the group's state.
         boolean describesFailover = pause.isEmpty()
                 && findings.stream().allMatch(finding -> finding.state().isEmpty());
-        findings.addAll(jobActivity.findings());
+        findings.addAll(jobFindings);
         pause.ifPresent(it -> findings.add(paused(it)));
         if (describesFailover) {
             findings.add(
@@ -156,13 +165,13 @@ public final class StatusEvaluator {
         }
         var findings = new ArrayList<Finding>();
         if (jobActivity.isIdle()) {
-            findings.addAll(jobActivity.findings());
+            findings.addAll(jobFindings);
             findings.add(JobActivity.idle(evidence.runs().getFirst(), pause.isPresent()));
         } else {
             findings.add(election.noLeader(ongoingOutage()));
             standbys.storeErrors().ifPresent(it -> findings.add(Finding.of(it.reason())));
             findings.addAll(work.findings(Optional.empty()));
-            findings.addAll(jobActivity.findings());
+            findings.addAll(jobFindings);
             pause.ifPresent(it -> findings.add(Finding.of(pauseSentence(it))));
         }
         return List.copyOf(findings);

@@ -30,6 +30,12 @@ public final class LogText {
     private static final Pattern WHITESPACE_OR_UNPRINTABLE =
             Pattern.compile("[" + UNPRINTABLE + "\\p{IsWhite_Space}]+");
 
+    /** Matches the escape sequences that set colors, move the cursor, or set a title or a link. */
+    private static final Pattern ESCAPE_SEQUENCE =
+            Pattern.compile("\\e(?:\\[[0-?]*+[ -/]*+[@-~]|][^\\p{Cc}]*+(?:\\a|\\e\\\\)|[()][0-B])");
+
+    private static final Pattern UNPRINTABLE_IN_LINES = Pattern.compile("[" + UNPRINTABLE + "&&[^\\n\\t]]");
+
     /** Matches a URL or a password parameter up to the next whitespace, without a closing quotation mark or comma. */
     private static final Pattern URL_IN_TEXT =
             Pattern.compile("(?:(?<![\\w+.-])[\\w+.-]++://|(?i:password)=)(?:\\S*[^\\s\"',])?");
@@ -66,6 +72,15 @@ public final class LogText {
     /** Replaces each run of whitespace and unprintable characters with a single space, and strips both ends. */
     public static String oneLine(String text) {
         return WHITESPACE_OR_UNPRINTABLE.matcher(text).replaceAll(" ").strip();
+    }
+
+    /**
+     * Makes the output of a program safe to display, and keeps its line breaks and tabs. Escape sequences are removed.
+     * A carriage return becomes a line break, so that it hides nothing. Other unprintable characters become U+FFFD.
+     */
+    public static String printableLines(String text) {
+        var lines = ESCAPE_SEQUENCE.matcher(text).replaceAll("").replace("\r\n", "\n").replace('\r', '\n');
+        return UNPRINTABLE_IN_LINES.matcher(lines).replaceAll("\uFFFD");
     }
 
     /** Replaces each unprintable character with a question mark, and truncates to {@link #MAX_EXCERPT_LENGTH}. */

@@ -122,6 +122,17 @@ class AccessRulesTest {
     }
 
     @Test
+    void outputNeedsTokenEvenLocallyWithoutAuthentication() {
+        var access = configure(Optional.of(Authentication.NONE), List.of(), true);
+
+        var problem = access.rules()
+                .check(Permission.READ_OUTPUT, Origin.LOCAL, access.identities().identify(List.of()));
+
+        assertThat(problem.orElseThrow().status()).isEqualTo(403);
+        assertThat(problem.orElseThrow().detail()).contains("output of a job", "incumbent.access.viewers-file");
+    }
+
+    @Test
     void tellsRemoteCallerHowToConfigureViewerToken() {
         var access = configure(Optional.empty(), List.of(), true);
 

@@ -1,6 +1,7 @@
 package io.incumbent.api.http;
 
 import io.incumbent.api.intake.StubIntake;
+import io.incumbent.api.jobs.TestJobService;
 import io.incumbent.api.operator.TestOperatorService;
 import io.incumbent.api.queue.TestQueue;
 import io.incumbent.api.queue.TestQueueOperations;
@@ -49,6 +50,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                 TestQueue.class,
                 TestQueueOperations.class,
                 TestOperatorService.class,
+                TestJobService.class,
                 StubIntake.class,
                 ElectionProducer.class);
     }
@@ -71,6 +73,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.proxy.ProxyService",
                         "io.incumbent.app.ServiceLifecycle",
                         "io.incumbent.api.observer.**",
+                        "io.incumbent.api.jobs.PostgresJobService",
                         "io.incumbent.check.**",
                         "io.incumbent.election.wiring.**",
                         "io.incumbent.election.monitoring.LeadershipLogConfig",

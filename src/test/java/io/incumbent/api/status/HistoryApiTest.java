@@ -11,6 +11,7 @@ import static org.hamcrest.Matchers.nullValue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.http.NoStoresProfile;
+import io.incumbent.api.jobs.JobHealth;
 import io.incumbent.api.queue.TestQueue;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.history.LeadershipQueries;
@@ -167,7 +168,7 @@ class HistoryApiTest {
 
     @Test
     void databaseOnlyStatusMatchesHttpResponses() {
-        var databaseOnly = new DatabaseOnlyStatus(history, new TestQueue(), "orders", mapper);
+        var databaseOnly = new DatabaseOnlyStatus(history, new TestQueue(), _ -> JobHealth.NONE, "orders", mapper);
         var status = new JsonObject(get("/status").extract().asString()).putNull("reportedBy");
         var offline = new JsonObject(databaseOnly.status().toString());
 
