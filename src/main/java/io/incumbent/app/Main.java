@@ -5,6 +5,7 @@ import io.incumbent.app.command.CheckCommand;
 import io.incumbent.app.command.DatabaseElectionSource;
 import io.incumbent.app.command.GroupsCommand;
 import io.incumbent.app.command.HealthCommand;
+import io.incumbent.app.command.JobsCommand;
 import io.incumbent.app.command.MigrateCommand;
 import io.incumbent.app.command.RetireCommand;
 import io.incumbent.app.command.SettingsTestCommand;
@@ -129,6 +130,15 @@ public final class Main {
                 StartupSettings.logToStandardError();
                 StartupSettings.ignoreWorkingDirectory();
                 queryDatabase(DatabaseElectionSource.class, command);
+            }
+            case Action.QueryJobs(var command, boolean readOnly) -> {
+                StartupSettings.prepareToStart();
+                StartupSettings.logToStandardError();
+                StartupSettings.checkConfigFiles();
+                if (readOnly) {
+                    StartupSettings.allowReadOnlySessions();
+                }
+                queryDatabase(JobsCommand.class, bean -> bean.run(command));
             }
             case Action.VerifyInstance(var command) -> {
                 StartupSettings.logToStandardError();

@@ -1,9 +1,10 @@
 package io.incumbent.cli;
 
-import java.util.Optional;
-import io.incumbent.run.options.CronOptions;
 import io.incumbent.cli.client.ElectionDatabase;
+import io.incumbent.cli.client.JobSource;
+import io.incumbent.run.options.CronOptions;
 import io.incumbent.run.options.ProgramOptions;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /** What the process does after {@link Commands#run} has handled the command line. */
@@ -41,6 +42,9 @@ public sealed interface Action {
 
     /** Runs a command through PostgreSQL, because no local instance of the group serves HTTP. */
     record QueryDatabase(ToIntFunction<ElectionDatabase> command) implements Action {}
+
+    /** Runs a command for jobs or runs through PostgreSQL. */
+    record QueryJobs(ToIntFunction<JobSource> command, boolean readOnly) implements Action {}
 
     /** Runs a command that first checks whether the local instance has a heartbeat in the configured database. */
     record VerifyInstance(ToIntFunction<ElectionDatabase> command) implements Action {}

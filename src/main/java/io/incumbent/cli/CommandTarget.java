@@ -4,9 +4,11 @@ import io.incumbent.cli.client.ApiClient;
 import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.client.ElectionDatabase;
 import io.incumbent.cli.client.ElectionSource;
+import io.incumbent.cli.client.HttpJobSource;
 import io.incumbent.cli.client.InstanceNames;
 import io.incumbent.cli.client.LocalInstance;
 import io.incumbent.cli.command.InspectCommands;
+import io.incumbent.cli.command.JobCommands;
 import io.incumbent.cli.command.OperatorCommands;
 import io.incumbent.cli.command.QueueCommands;
 import io.incumbent.cli.command.SignalCommands;
@@ -15,6 +17,7 @@ import io.incumbent.cli.syntax.Command;
 import io.incumbent.cli.syntax.CommandTree;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.cli.syntax.Invocation;
+import io.incumbent.cli.syntax.JobArguments;
 import io.incumbent.cli.syntax.Options;
 import io.incumbent.platform.logging.LogText;
 import java.util.List;
@@ -36,15 +39,37 @@ record CommandTarget(Invocation invocation) {
             }
             var listener = clients.getFirst().listener();
             if (listener instanceof Listener.Instance instance && !LocalInstance.hasSameDatabaseSettings(instance)) {
-                return new Action.VerifyInstance(reportingErrors(this::verifyAndRun));
+                return new Action.VerifyInstance(reportingErrors(invocation, this::verifyAndRun));
             }
             if (listener instanceof Listener.Unusable unusable && isNoInstance(unusable) && canUseDatabase()) {
                 if (invocation.command().group == Command.Group.MANAGE) {
                     requireGroupName();
                     LocalInstance.requireIndependenceOfWorkingDirectory();
                 }
-                return new Action.QueryDatabase(reportingErrors(this::runOnDatabase));
+                return new Action.QueryDatabase(reportingErrors(invocation, this::runOnDatabase));
             }
+        }
+        return new Action.Exit(runOverHttp(clients));
+    }
+
+    /** Like {@link #choose}, but prefers PostgreSQL, which has the jobs of all groups and needs no token. */
+    Action chooseForJobs() {
+        boolean readOnly = JobArguments.action(invocation).isEmpty();
+        boolean isLocal = invocation.urls().isEmpty();
+        if (isLocal && LocalInstance.hasInstanceSettings() && canUseDatabase()) {
+            if (!readOnly) {
+                LocalInstance.requireIndependenceOfWorkingDirectory();
+            }
+            return new Action.QueryJobs(
+                    reportingErrors(invocation, database -> new JobCommands(invocation, database).run()), readOnly);
+        }
+        var clients = ApiClient.all(invocation);
+        if (isLocal && clients.getFirst().listener() instanceof Listener.Unusable unusable && isNoInstance(unusable)) {
+            throw new CommandFailure(
+                    ExitCode.UNREACHABLE,
+                    ("no local instance was found. Specify the PostgreSQL settings with --config or"
+                                    + " INCUMBENT_DATABASE_URL, or an instance with --url. Cause: %s")
+                            .formatted(unusable.reason()));
         }
         return new Action.Exit(runOverHttp(clients));
     }
@@ -63,7 +88,7 @@ record CommandTarget(Invocation invocation) {
     }
 
     /** Wraps a command that runs after Quarkus has started, and therefore outside the {@link Dispatcher}. */
-    private ToIntFunction<ElectionDatabase> reportingErrors(ToIntFunction<ElectionDatabase> command) {
+    static <T> ToIntFunction<T> reportingErrors(Invocation invocation, ToIntFunction<T> command) {
         return database -> {
             try {
                 return command.applyAsInt(database);
@@ -121,6 +146,7 @@ record CommandTarget(Invocation invocation) {
             case SIGNALS -> new SignalCommands(invocation, first).signals();
             case RETRY -> new SignalCommands(invocation, first).retry();
             case QUEUE -> new QueueCommands(invocation, first, System.in).run();
+            case RUNS, LOGS, JOBS -> new JobCommands(invocation, new HttpJobSource(first)).run();
             case RUN, CRON, CHECK, MIGRATE, RETIRE, GROUPS, OBSERVE, SMOKE_TEST, COPY_TO, COMPLETION, VERSION, HELP ->
                 throw new IllegalStateException(invocation.command() + " does not connect to an instance");
         };

@@ -2,13 +2,13 @@ package io.incumbent.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.incumbent.cli.syntax.CronArguments;
 import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.client.LocalInstance;
 import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.cli.smoke.SmokeTestCommand;
 import io.incumbent.cli.syntax.Command;
 import io.incumbent.cli.syntax.CommandTree;
+import io.incumbent.cli.syntax.CronArguments;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.cli.syntax.Invocation;
 import io.incumbent.cli.syntax.Options;
@@ -147,6 +147,7 @@ final class Dispatcher {
                     RETRY ->
                 // Of these commands, only status has --quiet.
                 invocation.has(Options.QUIET) ? checkHealth(invocation) : new CommandTarget(invocation).choose();
+            case RUNS, LOGS, JOBS -> new CommandTarget(invocation).chooseForJobs();
             case SMOKE_TEST -> smokeTest(invocation);
             case COPY_TO -> copyTo(invocation);
             case COMPLETION -> print(AutoComplete.bash("incumbent", CommandTree.complete()));

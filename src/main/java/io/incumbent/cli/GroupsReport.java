@@ -5,6 +5,7 @@ import static io.incumbent.cli.output.JsonFields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.cli.output.HistoryFormatter;
+import io.incumbent.cli.output.JobFormatter;
 import io.incumbent.cli.output.JsonFields;
 import io.incumbent.cli.output.TextTable;
 import io.incumbent.cli.syntax.ExitCode;
@@ -49,7 +50,9 @@ public final class GroupsReport {
                     problems.isEmpty() ? NONE : problems,
                     text(group.path("leader"), "name"),
                     text(group, "standbys"),
-                    lastRun(group.path("lastRun")));
+                    group.hasNonNull("jobs")
+                            ? JobFormatter.counts(group.path("jobs"))
+                            : lastRun(group.path("lastRun")));
         }
         return table;
     }

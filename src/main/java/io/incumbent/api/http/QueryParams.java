@@ -70,6 +70,12 @@ public record QueryParams(Map<String, List<String>> parameters) {
         this(uri.getQueryParameters());
     }
 
+    /** Wraps parameters that have one value each. */
+    public static QueryParams of(Map<String, String> parameters) {
+        return new QueryParams(parameters.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, entry -> List.of(entry.getValue()))));
+    }
+
     /** Returns one page of results, followed by the cursor of the next page if there is one. */
     public <T> Response page(String name, IntFunction<List<T>> query, Function<T, String> cursorOf) {
         int limit = limit();

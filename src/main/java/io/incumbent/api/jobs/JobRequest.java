@@ -2,6 +2,7 @@ package io.incumbent.api.jobs;
 
 import io.incumbent.api.http.JsonBody;
 import io.incumbent.schedule.query.JobAction;
+import io.incumbent.schedule.query.JobCommand;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,7 +14,7 @@ import java.util.Optional;
 public record JobRequest(JobAction action, Optional<String> reason, Optional<Duration> duration) {
 
     private static final int MAX_REASON_LENGTH = 500;
-    private static final int MAX_SUSPENSION_SECONDS = 365 * 86_400;
+    private static final int MAX_SUSPENSION_SECONDS = Math.toIntExact(JobCommand.MAX_SUSPENSION.toSeconds());
 
     /** @throws ProblemException if the body is invalid */
     public static JobRequest parse(JobAction action, byte[] json) {

@@ -75,7 +75,7 @@ public record GroupList(Instant asOf, List<Entry> groups) {
         return new GroupList(asOf, entries);
     }
 
-    /** Says why {@link #read} failed, and how to fix it. */
+    /** Says why a query such as {@link #read} failed, and how to fix it. */
     public static String explain(RuntimeException failure, DatabaseErrorMessage errors) {
         if (failure instanceof DatabaseUnavailableException e && e.isMissingTable()) {
             return "Incumbent's tables were not found, or are outdated. Check the database, and that the role has the"

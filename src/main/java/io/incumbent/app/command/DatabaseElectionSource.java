@@ -1,7 +1,5 @@
 package io.incumbent.app.command;
 
-import static java.util.stream.Collectors.toMap;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -24,7 +22,6 @@ import io.incumbent.platform.logging.LogText;
 import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -115,17 +112,22 @@ public class DatabaseElectionSource implements ElectionDatabase {
         } catch (ProblemException e) {
             throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()));
         } catch (SQLException e) {
-            throw SqlStates.mayHaveCommitted(e)
-                    ? CommandFailure.outcomeUnknown(explain(e))
-                    : new CommandFailure(ExitCode.FAILURE, "the command failed in PostgreSQL. Cause: " + explain(e));
+            throw commandFailure(e, errors);
         } catch (InterruptedException | JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
     }
 
+    static CommandFailure commandFailure(SQLException failure, DatabaseErrorMessage errors) {
+        var cause = explain(failure, errors);
+        return SqlStates.mayHaveCommitted(failure)
+                ? CommandFailure.outcomeUnknown(cause)
+                : new CommandFailure(ExitCode.FAILURE, "the command failed in PostgreSQL. Cause: " + cause);
+    }
+
     @Override
     public JsonNode instances(Map<String, String> parameters) {
-        return query(() -> statusOf(group()).instances(parse(parameters).staleAfter()));
+        return query(() -> statusOf(group()).instances(QueryParams.of(parameters).staleAfter()));
     }
 
     @Override
@@ -135,13 +137,8 @@ public class DatabaseElectionSource implements ElectionDatabase {
 
     @Override
     public JsonNode history(Map<String, String> parameters) {
-        var params = parse(parameters);
+        var params = QueryParams.of(parameters);
         return query(() -> statusOf(group()).history(params.historyFilter(), params.limit()));
-    }
-
-    private static QueryParams parse(Map<String, String> parameters) {
-        return new QueryParams(
-                parameters.entrySet().stream().collect(toMap(Map.Entry::getKey, entry -> List.of(entry.getValue()))));
     }
 
     private <T> T query(Supplier<T> query) {
@@ -155,11 +152,11 @@ public class DatabaseElectionSource implements ElectionDatabase {
                     ("no local instance%s with these database settings responded over HTTP, and PostgreSQL"
                                     + " could not be queried instead. Use the same settings as the instance or"
                                     + " 'incumbent run', or specify --url. Cause: %s")
-                            .formatted(group.map(" of group '%s'"::formatted).orElse(""), explain(e)));
+                            .formatted(group.map(" of group '%s'"::formatted).orElse(""), explain(e, errors)));
         }
     }
 
-    private String explain(Exception failure) {
+    private static String explain(Exception failure, DatabaseErrorMessage errors) {
         return errors.explain(failure).withoutRetry().text();
     }
 }

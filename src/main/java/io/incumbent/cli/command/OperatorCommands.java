@@ -24,8 +24,8 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
     public int run() {
         invocation.printGroup(source.group());
         return switch (invocation.command()) {
-            case STEP_DOWN -> handOver(OperatorAction.STEP_DOWN, body());
-            case TRANSFER -> handOver(OperatorAction.TRANSFER, body().put("to", instance()));
+            case STEP_DOWN -> handOver(OperatorAction.STEP_DOWN, body(invocation));
+            case TRANSFER -> handOver(OperatorAction.TRANSFER, body(invocation).put("to", instance()));
             case PAUSE -> pauseOrResume(OperatorAction.PAUSE, "paused");
             case RESUME -> pauseOrResume(OperatorAction.RESUME, "resumed");
             case CORDON -> cordonOrUncordon(OperatorAction.CORDON);
@@ -43,13 +43,13 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
         return execute(
                 action,
                 Optional.empty(),
-                body(),
+                body(invocation),
                 result -> "Automatic failover %s. %s".formatted(state, leaderSummary(result)));
     }
 
     private int cordonOrUncordon(OperatorAction action) {
         var id = instance();
-        return execute(action, Optional.of(id), body(), result -> {
+        return execute(action, Optional.of(id), body(invocation), result -> {
             boolean remainsLeader = action == OperatorAction.CORDON
                     && result.path("leader").asText().equals(id);
             var note = remainsLeader ? " It remains the leader until you run 'incumbent step-down'." : "";
@@ -65,13 +65,14 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
                 .orElse(argument);
     }
 
-    private ObjectNode body() {
+    /** Returns the request body for the options of a command. */
+    static ObjectNode body(Invocation invocation) {
         var body = JsonNodeFactory.instance.objectNode();
         invocation.option(Options.REASON, String.class).ifPresent(reason -> body.put("reason", reason));
         invocation.option(Options.TERM, Long.class).ifPresent(term -> body.put("term", term));
         invocation
                 .option(Options.FOR, Duration.class)
-                .ifPresent(cooldown -> body.put("forSeconds", Math.ceilDiv(cooldown.toMillis(), 1000)));
+                .ifPresent(duration -> body.put("forSeconds", Math.ceilDiv(duration.toMillis(), 1000)));
         if (invocation.has(Options.FORCE)) {
             body.put("force", true);
         }

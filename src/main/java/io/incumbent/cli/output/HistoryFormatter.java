@@ -97,7 +97,7 @@ public final class HistoryFormatter {
         return result + leftovers(run) + " on " + text(run, "hostname");
     }
 
-    private static String runDuration(JsonNode run) {
+    static String runDuration(JsonNode run) {
         return run.hasNonNull("millis")
                 ? DurationText.of(Duration.ofMillis(run.path("millis").asLong()))
                 : NONE;

@@ -21,6 +21,7 @@ public final class StatusFormatter {
                 + termLine(model.path("leader"))
                 + workLine(model.path("work").path("state"))
                 + jobLine(model.path("job"))
+                + crontabLine(model.path("jobs"))
                 + rideThroughLine(model.path("rideThrough"))
                 + outageLine(model.path("outage"))
                 + SignalFormatter.deliveries(model.path("deliveries"));
@@ -41,6 +42,10 @@ public final class StatusFormatter {
         var deadline = job.hasNonNull("overdueAt") ? " (overdue after %s)".formatted(time(job, "overdueAt")) : "";
         return "Last success: %s%s%n"
                 .formatted(job.hasNonNull("lastSuccessAt") ? time(job, "lastSuccessAt") : "none", deadline);
+    }
+
+    private static String crontabLine(JsonNode counts) {
+        return counts.isObject() ? "Crontab: %s%n".formatted(JobFormatter.counts(counts)) : "";
     }
 
     private static String rideThroughLine(JsonNode rideThrough) {

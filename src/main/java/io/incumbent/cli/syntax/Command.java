@@ -45,8 +45,8 @@ public enum Command {
             "INCUMBENT_DATABASE_USERNAME=incumbent_owner incumbent migrate"),
     RETIRE(Group.SETUP, "Stop monitoring a group that is no longer used.", """
             Stop the group's instances first, and name it with --group. This command connects to PostgreSQL with the \
-            same settings as an instance. The history, terms and signals are kept, and the group is monitored again \
-            if it starts.""", """
+            same settings as an instance. The history, terms, runs and signals are kept, and the group is monitored \
+            again if it starts.""", """
             incumbent retire --group backup --reason 'replaced by snapshots'"""),
     STATUS(Group.INSPECT, "Show the current leader, or why there is none.", """
             Repeat --url to check whether several instances agree on the leader.
@@ -67,6 +67,30 @@ public enum Command {
             """
             incumbent history --limit 5
             incumbent history --from 24h --reason expired"""),
+    RUNS(Group.JOBS, "List the runs of jobs, including missed and skipped runs.", """
+            The run that was due last comes first. The list covers 'incumbent cron', 'incumbent run --once' and \
+            schedules. The result 'unsuccessful' stands for failed, timed_out, interrupted, unknown and missed.""", """
+            incumbent runs --from 12h --result unsuccessful
+            incumbent runs backup --limit 5"""),
+
+    LOGS(Group.JOBS, "Print the output of a run.", """
+            The last 64 kB that the job printed go to standard output, and a summary of the run goes to standard \
+            error. Only 'incumbent cron' stores output. Over HTTP, this command always needs a viewer's token.""", """
+            incumbent logs 1042
+            incumbent logs backup"""),
+
+    JOBS(Group.JOBS, "List crontab jobs, or run, suspend or resume one.", """
+            Without an action, lists the jobs of 'incumbent cron', those that have failed or are overdue first. The \
+            actions are audited, and require the operator role over HTTP:
+              run      Start the job now, even if it is suspended. The run is missed
+                       if no leader starts it within five minutes.
+              suspend  Skip the job's scheduled runs, and stop alerting for it.
+                       Requires --reason. A run in progress continues.
+              resume   End the suspension. Skipped runs are not repeated.""", """
+            incumbent jobs
+            incumbent jobs run backup --reason 'disk space freed'
+            incumbent jobs suspend backup --for 2h --reason 'database upgrade'"""),
+
     GROUPS(Group.MONITOR, "List every group and job in the database.", """
             Groups that need attention come first. This command needs only the PostgreSQL settings.""", """
             incumbent groups
@@ -75,8 +99,9 @@ public enum Command {
             Group.MONITOR,
             "Serve a web page and metrics for every group and job.",
             """
-            The page is on port 8080, and the metrics are at /q/metrics on port 9000. The observer only reads from \
-            PostgreSQL. It never joins an election and needs no Redis.
+            The page is on port 8080, and the metrics are at /q/metrics on port 9000. The observer never joins an \
+            election and needs no Redis. It only reads from PostgreSQL, unless an operator runs, suspends or resumes a \
+            job.
 
             An instance uses the same two ports. On a host that runs one, change both, as in the example.""",
             "QUARKUS_MANAGEMENT_PORT=9010 incumbent observe --port 8090"),
@@ -86,7 +111,9 @@ public enum Command {
             """
             The leader steps down only after a standby has agreed to take over, and prefers the standby with the \
             highest priority. If none agrees, the leader is unchanged. The command returns as soon as the successor \
-            has claimed its term. If the successor fails first, the former leader can be elected again.""",
+            has claimed its term. If the successor fails first, the former leader can be elected again.
+            A leader of 'incumbent cron' hands over at the first moment when no job is running, unless you add \
+            --force.""",
             "incumbent step-down --for 10m --reason 'kernel upgrade'"),
     TRANSFER(Group.MANAGE, "Transfer leadership to the specified instance.", """
             The leader steps down only after that instance has agreed to take over. If it does not, the leader is \
@@ -97,7 +124,8 @@ public enum Command {
     PAUSE(Group.MANAGE, "Pause automatic failover (maintenance mode).", """
             If the leader crashes, there is no leader until you run 'incumbent resume'. A graceful shutdown, \
             step-down or transfer still hands over leadership as usual, but there is no failback. A pause does not \
-            suspend a job, unless its last invocation crashed.""", """
+            suspend a job, unless its last invocation crashed. For a job of a crontab, use \
+            'incumbent jobs suspend'.""", """
             incumbent pause --reason 'network maintenance'"""),
     RESUME(Group.MANAGE, "Resume automatic failover.", """
             Ends the maintenance mode that 'incumbent pause' started.""", "incumbent resume"),
@@ -193,6 +221,7 @@ public enum Command {
     public enum Group {
         SETUP("Set up and run"),
         INSPECT("Inspect the election"),
+        JOBS("Inspect and manage jobs"),
         MONITOR("Monitor all groups"),
         MANAGE("Manage the election"),
         QUEUE("Manage the signal queue"),
@@ -206,9 +235,13 @@ public enum Command {
     }
 
     static final String DATABASE_FALLBACK = """
-            If you do not specify --url and no local instance of the group serves HTTP, as with 'incumbent run' \
-            without --http, this command uses PostgreSQL instead. Use the same settings as that process, \
-            including its group. A command that only reads needs no group if the database has just one.""";
+            If you do not specify --url and no local instance of the group serves HTTP, as with 'incumbent run' or \
+            'incumbent cron' without --http, this command uses PostgreSQL instead. Use the same settings as that \
+            process, including its group. A command that only reads needs no group if the database has just one.""";
+
+    private static final String JOB_SOURCE = """
+            If you do not specify --url, this command uses PostgreSQL if the settings name a database, and otherwise \
+            the local instance. Through PostgreSQL, it covers all groups unless the settings or --group name one.""";
 
     public final Group group;
 
@@ -241,6 +274,11 @@ public enum Command {
 
     /** Returns the text between the usage line and the options in the help. */
     String description() {
-        return summary + "\n\n" + details + (group == Group.MANAGE ? "\n\n" + DATABASE_FALLBACK : "");
+        var target = switch (group) {
+            case MANAGE -> "\n\n" + DATABASE_FALLBACK;
+            case JOBS -> "\n\n" + JOB_SOURCE;
+            case SETUP, INSPECT, MONITOR, QUEUE, OTHER -> "";
+        };
+        return summary + "\n\n" + details + target;
     }
 }

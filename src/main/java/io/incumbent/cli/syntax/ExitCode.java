@@ -40,7 +40,8 @@ public final class ExitCode {
                         : "Invalid command line.");
         if (command == Command.STEP_DOWN || command == Command.TRANSFER) {
             codes.put(IN_PROGRESS, "The handover is still in progress, or its outcome is unknown.");
-        } else if (command.group == Command.Group.MANAGE || command == Command.QUEUE || command == Command.RETRY) {
+        } else if (command.group == Command.Group.MANAGE
+                || List.of(Command.JOBS, Command.QUEUE, Command.RETRY).contains(command)) {
             codes.put(IN_PROGRESS, "The outcome is unknown: the change may have been made.");
         }
         return codes;
@@ -82,6 +83,16 @@ public final class ExitCode {
                         SUCCESS, "Success.",
                         FAILURE, "The request failed or was rejected. The reason is printed.",
                         UNREACHABLE, "The instance could not be reached.");
+            case RUNS, JOBS ->
+                Map.of(
+                        SUCCESS, "Success.",
+                        FAILURE, "The job is unknown, or the request was rejected. The reason is printed.",
+                        UNREACHABLE, "PostgreSQL or the instance could not be reached.");
+            case LOGS ->
+                Map.of(
+                        SUCCESS, "The output was printed, whatever the result of the run.",
+                        FAILURE, "The run is unknown, or its output is not available. The reason is printed.",
+                        UNREACHABLE, "PostgreSQL or the instance could not be reached.");
             case GROUPS ->
                 Map.of(
                         SUCCESS, "Success.",

@@ -60,7 +60,7 @@ public final class Options {
     private static final int MAX_LIMIT = 1000;
     private static final int MAX_PORT = 65_535;
 
-    private static final String TIME_FORMAT =
+    static final String TIME_FORMAT =
             " TIME is a timestamp, such as 2026-01-31T08:00:00Z, or a duration before now, such as 2h.";
 
     private Options() {}
@@ -80,7 +80,7 @@ public final class Options {
 
     static List<ArgSpec> of(Command command) {
         var all = new ArrayList<>(specificTo(command));
-        if (List.of(Command.Group.INSPECT, Command.Group.MANAGE, Command.Group.QUEUE)
+        if (List.of(Command.Group.INSPECT, Command.Group.JOBS, Command.Group.MANAGE, Command.Group.QUEUE)
                 .contains(command.group)) {
             all.addAll(connection());
             all.addAll(output());
@@ -112,6 +112,9 @@ public final class Options {
                         Treat an instance as stale if its last heartbeat is older than this. Default: the instance's \
                         own setting."""));
             case HISTORY -> history();
+            case RUNS -> JobArguments.ofRuns();
+            case LOGS -> JobArguments.ofLogs();
+            case JOBS -> JobArguments.ofJobs();
             case GROUPS -> List.of(flag(CHECK, "Exit with code 2 if any group needs attention."));
             case OBSERVE -> List.of(integer(PORT, "PORT", 0, MAX_PORT, "Serve the page on this port. Default: 8080."));
             case STEP_DOWN -> List.of(reason(), duration(FOR, Duration.ZERO, Duration.ofDays(1), """
@@ -242,14 +245,15 @@ public final class Options {
                 "INSTANCE", /* required= */ true, "The name or ID of the instance, or a unique prefix of the ID.");
     }
 
-    private static OptionSpec reason() {
+    static OptionSpec reason() {
         return text(REASON, "TEXT", "A reason to record with the command.");
     }
 
     private static OptionSpec force() {
         return flag(FORCE, """
                 Do not wait for an application session beyond its stop timeout plus one validity period. Its work \
-                can then overlap with that of the next leader.""");
+                can then overlap with that of the next leader. For 'incumbent cron', stop the running jobs instead of \
+                waiting for them.""");
     }
 
     private static OptionSpec term() {
@@ -261,11 +265,11 @@ public final class Options {
                 "Do nothing if this term has already ended. This makes the command safe to repeat.");
     }
 
-    private static OptionSpec limit() {
+    static OptionSpec limit() {
         return integer(LIMIT, "N", 1, MAX_LIMIT, "Show at most N entries (up to 1000). Default: 20.");
     }
 
-    private static OptionSpec cursor() {
+    static OptionSpec cursor() {
         return text(CURSOR, "CURSOR", "Show the next page. The previous page prints the value to use.");
     }
 }

@@ -24,6 +24,8 @@ public record JobCommand(
         Optional<Duration> duration,
         String issuedBy) {
 
+    public static final Duration MAX_SUSPENSION = Duration.ofDays(365);
+
     private static final Log LOG = Log.of(JobCommand.class);
 
     private static final String FILE = "schedule/commands.sql";

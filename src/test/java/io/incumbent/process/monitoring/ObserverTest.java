@@ -65,6 +65,7 @@ class ObserverTest {
             checkMetrics(observer);
             assertThat(groups.cluster.log(observer)).doesNotContain("Redis", "runtime profile");
             checkDeadLetters(groups, observer);
+            checkJobs(groups, observer);
             checkRetirement(groups, observer);
             checkStatementCount(groups, observer);
             checkDatabaseOutage(groups, observer);
@@ -175,6 +176,32 @@ class ObserverTest {
                 .untilAsserted(() -> assertThat(scrape(observer)).containsPattern(attention + "0.0"));
     }
 
+    /** The observer's role can list jobs and runs. Output and commands need the role of the instances. */
+    private static void checkJobs(ObservedGroups groups, InstanceProcess observer) throws IOException {
+        groups.execute("""
+                INSERT INTO schedules (group_name, name, expression, fired_until, kind, loaded_at, failed_at)
+                VALUES ('bot', 'prune', '@daily UTC', now(), 'cron', now(), now());
+                INSERT INTO job_runs (group_name, job, due_at, result, started_at, output_bytes)
+                VALUES ('bot', 'prune', now(), 'failed', now(), 9);
+                INSERT INTO job_outputs SELECT id, group_name, job, false, 'disk full' FROM job_runs""");
+
+        assertThat(get(observer, "/runs?result=failed").jsonPath().getList("runs.job"))
+                .containsExactly("prune", FAILED);
+        assertThat(get(observer, "/groups/bot/jobs").jsonPath().getList("jobs.failed"))
+                .containsExactly(true);
+        var id = get(observer, "/groups/bot/runs").jsonPath().getLong("runs[0].id");
+        assertThat(get(observer, "/groups/bot/runs/" + id + "/output").asString())
+                .contains("SELECT on job_outputs");
+        var command = given(at(observer.httpPort())).auth().oauth2(TOKEN).post("/groups/bot/jobs/prune/run");
+        assertThat(command.asString()).contains("read-only access");
+
+        var withoutGroup = Map.of("INCUMBENT_ELECTION_GROUP", "");
+        assertThat(groups.cluster.execute(withoutGroup, 0, "logs", "prune")).contains("in group bot", "disk full");
+        groups.cluster.execute(withoutGroup, 0, "jobs", "suspend", "prune", "--reason", "no space");
+        assertThat(get(observer, "/groups/bot/status").jsonPath().getString("reason"))
+                .contains("Job prune (reason: no space) is suspended.");
+    }
+
     private static void checkRetirement(ObservedGroups groups, InstanceProcess observer) throws IOException {
         groups.execute(
                 "CREATE ROLE application LOGIN",
@@ -210,7 +237,7 @@ class ObserverTest {
 
         assertThat(groups.cluster.rows("SELECT sum(calls) FROM pg_stat_statements"
                         + " WHERE userid = 'incumbent_observer'::regrole AND query ~ 'group_name'"))
-                .containsExactly("10");
+                .containsExactly("12");
     }
 
     private static void checkDatabaseOutage(ObservedGroups groups, InstanceProcess observer) throws IOException {
