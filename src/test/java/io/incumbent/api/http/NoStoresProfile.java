@@ -13,6 +13,8 @@ import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.platform.config.Identities;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.PoolConfig;
@@ -177,6 +179,13 @@ public class NoStoresProfile implements QuarkusTestProfile {
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(2),
                     Timing.RedisOutage.STEP_DOWN);
+        }
+
+        @Produces
+        @Alternative
+        @Singleton
+        InstanceIdentity identity() {
+            return Identities.registered(TestConfig.GROUP, "web-0", "web-0", "1.2.3");
         }
 
         @Produces
