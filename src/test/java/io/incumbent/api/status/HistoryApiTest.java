@@ -27,6 +27,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,6 +165,18 @@ class HistoryApiTest {
 
         leadership.becomeLeader(9);
         get("/status").statusCode(200).body("state", is("degraded"), "leader.term", is(9));
+    }
+
+    @Test
+    void statusSaysThatJobsCouldNotBeRead() {
+        Function<String, JobHealth> failing = _ -> {
+            throw new DatabaseUnavailableException(new ConnectException());
+        };
+
+        var status = new DatabaseOnlyStatus(history, new TestQueue(), failing, "orders", mapper).status();
+
+        assertThat(status.path("reason").asText()).endsWith("this status does not cover them.");
+        assertThat(status.path("jobs").isNull()).isTrue();
     }
 
     @Test
