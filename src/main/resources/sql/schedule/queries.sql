@@ -48,6 +48,7 @@ SELECT r.*, statement_timestamp() AS now
            AND :id::bigint IS NULL
            AND (:job::text IS NULL OR g.name = :job)
            AND (cardinality(:results::text[]) = 0 OR shown.result = ANY (:results))
+           AND (NOT :only_unusual OR h.run_exit_code IS DISTINCT FROM 0)
            AND (:since::timestamptz IS NULL OR h.gained_at >= :since)
            AND (:until::timestamptz IS NULL OR h.gained_at < :until)
            AND (:after_due::timestamptz IS NULL
@@ -55,6 +56,8 @@ SELECT r.*, statement_timestamp() AS now
                    AND (h.gained_at, 0, h.term, h.group_name COLLATE "C")
                        < (:after_due, :after_id::bigint, :after_term::bigint, :after_group::text))
          ORDER BY h.gained_at DESC, h.term DESC LIMIT :limit)) r
+ -- No index has only the queued runs, so the groups that cannot have any are not searched.
+ WHERE :results::text[] <> '{queued}' OR g.name IN (SELECT group_name FROM schedules WHERE kind <> 'cron')
  ORDER BY r.due_at DESC, coalesce(r.id, 0) DESC, r.term DESC, r.group_name DESC LIMIT :limit
    FOR KEY SHARE OF route;
 
