@@ -1,6 +1,7 @@
 package io.incumbent.api.http;
 
 import io.incumbent.api.intake.StubIntake;
+import io.incumbent.api.jobs.TestJobService;
 import io.incumbent.api.operator.TestOperatorService;
 import io.incumbent.api.queue.TestQueue;
 import io.incumbent.api.queue.TestQueueOperations;
@@ -12,6 +13,8 @@ import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.platform.config.Identities;
+import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.PoolConfig;
@@ -49,6 +52,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                 TestQueue.class,
                 TestQueueOperations.class,
                 TestOperatorService.class,
+                TestJobService.class,
                 StubIntake.class,
                 ElectionProducer.class);
     }
@@ -71,6 +75,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.proxy.ProxyService",
                         "io.incumbent.app.ServiceLifecycle",
                         "io.incumbent.api.observer.**",
+                        "io.incumbent.api.jobs.PostgresJobService",
                         "io.incumbent.check.**",
                         "io.incumbent.election.wiring.**",
                         "io.incumbent.election.monitoring.LeadershipLogConfig",
@@ -174,6 +179,13 @@ public class NoStoresProfile implements QuarkusTestProfile {
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(2),
                     Timing.RedisOutage.STEP_DOWN);
+        }
+
+        @Produces
+        @Alternative
+        @Singleton
+        InstanceIdentity identity() {
+            return Identities.registered(TestConfig.GROUP, "web-0", "web-0", "1.2.3");
         }
 
         @Produces

@@ -11,6 +11,7 @@ import static org.hamcrest.Matchers.nullValue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.http.NoStoresProfile;
+import io.incumbent.api.jobs.JobHealth;
 import io.incumbent.api.queue.TestQueue;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.history.LeadershipQueries;
@@ -26,6 +27,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -166,8 +168,20 @@ class HistoryApiTest {
     }
 
     @Test
+    void statusSaysThatJobsCouldNotBeRead() {
+        Function<String, JobHealth> failing = _ -> {
+            throw new DatabaseUnavailableException(new ConnectException());
+        };
+
+        var status = new DatabaseOnlyStatus(history, new TestQueue(), failing, "orders", mapper).status();
+
+        assertThat(status.path("reason").asText()).endsWith("this status does not cover them.");
+        assertThat(status.path("jobs").isNull()).isTrue();
+    }
+
+    @Test
     void databaseOnlyStatusMatchesHttpResponses() {
-        var databaseOnly = new DatabaseOnlyStatus(history, new TestQueue(), "orders", mapper);
+        var databaseOnly = new DatabaseOnlyStatus(history, new TestQueue(), _ -> JobHealth.NONE, "orders", mapper);
         var status = new JsonObject(get("/status").extract().asString()).putNull("reportedBy");
         var offline = new JsonObject(databaseOnly.status().toString());
 
