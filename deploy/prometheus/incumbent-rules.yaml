@@ -2,7 +2,8 @@
 # See docs/runbooks.md for how to respond to each alert.
 #
 # - Scrape /q/metrics at an interval of 30 seconds or less. The shortest range is one minute and must contain two samples.
-# - Alerts fire per election group, and per namespace and cluster if the series have those labels. Other labels are ignored.
+# - Alerts fire per election group, and per namespace and cluster if the series have those labels. Other labels are ignored,
+#   except that the job alerts fire for each job of a crontab. Only the series of such a job have the label job_name.
 # - Jobs, and programs that run without --http, are visible only through "incumbent observe". The rules look back at
 #   least 2 minutes for its series, so that a missed scrape does not resolve an alert.
 # - The rules contain no election timings. They use the values that the instances report.
@@ -144,9 +145,10 @@ groups:
           description: "{{ $value }} instances are hung, cannot reach PostgreSQL, or were killed."
           runbook_url: docs/runbooks.md#incumbentinstancesstale
 
-      # The second clause, whose value is 0, covers observed groups. It ignores jobs, and groups that have had no standby
-      # for a day, which presumably run a single instance on purpose. The third one reports a store error without
-      # the delay of the second, and also if failover is paused or the leader cannot open a connection to count standbys.
+      # The second clause, whose value is 0, covers observed groups. It ignores "run --once" jobs, and groups that have
+      # had no standby for a day, which presumably run a single instance on purpose. The third one reports a store error
+      # without the delay of the second, and also if failover is paused or the leader cannot open a connection to count
+      # standbys.
       - alert: IncumbentNoTakeover
         expr: |
           max by (cluster, namespace, group) (incumbent_instances_may_take_over) < 1
@@ -157,7 +159,7 @@ groups:
               max_over_time(incumbent_group_standbys[1d]) > 0 or last_over_time(incumbent_standby_store_error[2m])
             )
             unless on (cluster, namespace, group) last_over_time(incumbent_group_state{state!="no_standby"}[2m])
-            unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m])
+            unless on (cluster, namespace, group) last_over_time(incumbent_job_failed{job_name=""}[2m])
           )
           or on (cluster, group)
           0 * (
@@ -166,7 +168,7 @@ groups:
               incumbent_leader == 1 or incumbent_group_state{state=~"no_standby|paused|degraded"}
             )
             unless on (cluster, namespace, group) (
-              incumbent_instances_may_take_over >= 1 or incumbent_group_standbys >= 1 or incumbent_job_failed
+              incumbent_instances_may_take_over >= 1 or incumbent_group_standbys >= 1 or incumbent_job_failed{job_name=""}
             )
           )
         for: 2m
@@ -231,7 +233,9 @@ groups:
         expr: |
           max by (cluster, namespace, group) (last_over_time(incumbent_group_state{state="degraded"}[2m]))
           unless on (cluster, namespace, group) incumbent_group_state{state!~"degraded|no_leader"}
-          unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m])
+          unless on (cluster, namespace, group) last_over_time(incumbent_job_failed{job_name=""}[2m])
+          unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m]) > 0
+          unless on (cluster, namespace, group) last_over_time(incumbent_job_overdue[2m]) > 0
           unless on (cluster, namespace, group) last_over_time(incumbent_work_consecutive_failures[2m]) >= 3
           unless on (cluster, group) incumbent_leader
         for: 3m
@@ -247,26 +251,38 @@ groups:
   - name: incumbent-jobs
     rules:
       - alert: IncumbentJobFailed
-        expr: max by (cluster, namespace, group) (last_over_time(incumbent_job_failed[3m])) > 0
+        expr: max by (cluster, namespace, group, job_name) (last_over_time(incumbent_job_failed[3m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: The job of group {{ $labels.group }} has failed.
+          summary: The job {{ with $labels.job_name }}{{ . }} {{ end }}of group {{ $labels.group }} has failed.
           description: >-
+            {{ with $labels.job_name -}}
+            A recent run did not succeed or was missed (failed = {{ $value }}).
+            Run "incumbent runs {{ . }} --group {{ $labels.group }}" to see the host and the result,
+            and "incumbent logs {{ . }} --group {{ $labels.group }}" to see the output.
+            {{- else -}}
             Its last run did not succeed (failed = {{ $value }}).
-            Run "incumbent status --group {{ $labels.group }}" to see the host and the outcome.
+            Run "incumbent runs --group {{ $labels.group }}" to see the host and the result.
+            {{- end }}
           runbook_url: docs/runbooks.md#incumbentjobfailed
 
       - alert: IncumbentJobOverdue
-        expr: max by (cluster, namespace, group) (last_over_time(incumbent_job_overdue[3m])) > 0
+        expr: max by (cluster, namespace, group, job_name) (last_over_time(incumbent_job_overdue[3m])) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: The job of group {{ $labels.group }} is overdue.
+          summary: The job {{ with $labels.job_name }}{{ . }} {{ end }}of group {{ $labels.group }} is overdue.
           description: >-
+            {{ with $labels.job_name -}}
+            It hangs, or has not succeeded as often as its schedule requires (overdue = {{ $value }}).
+            Run "incumbent runs {{ . }} --group {{ $labels.group }}" to see its last runs,
+            and "incumbent logs {{ . }} --group {{ $labels.group }}" to see the output.
+            {{- else -}}
             It hangs, or has not succeeded as often as --expect-every requires (overdue = {{ $value }}).
-            Run "incumbent status --group {{ $labels.group }}" to see its last runs.
+            Run "incumbent runs --group {{ $labels.group }}" to see its last runs.
+            {{- end }}
           runbook_url: docs/runbooks.md#incumbentjoboverdue
 
   - name: incumbent-stores
