@@ -11,13 +11,16 @@ const STALE_GRACE_MILLIS = 2_500;
 const MAX_SAFE_DIGITS = 15;
 
 /** The cause of a failed request. */
-export type Failure = "no_response" | "database" | "not_found" | "other";
+export type Failure = "no_response" | "database" | "not_found" | "denied" | "other";
 
 /** The status panel explains these failures, so that the other sections need not repeat the explanation. */
 const OUTAGES: Failure[] = ["no_response", "database"];
 export const UNAVAILABLE = "Currently unavailable.";
 
 export const runbookUrl = (name: string) => `${BASE_PATH}runbooks#${name.toLowerCase()}`;
+
+/** Returns the path below which the observer serves a group. */
+export const groupPath = (group: string) => `groups/${encodeURIComponent(group)}`;
 
 export const getToken = () => sessionStorage.getItem(TOKEN_KEY) ?? "";
 export const saveToken = (token: string) => sessionStorage.setItem(TOKEN_KEY, token);
@@ -37,6 +40,7 @@ const preserveLongNumbers = (_key: string, value: unknown, context?: {source?: s
 
 function classifyFailure(status: number, problemType?: string): Failure {
   if (problemType?.endsWith("/ledger-unavailable")) return "database";
+  if (status === 401 || status === 403) return "denied";
   // A 404 without a problem document comes from a reverse proxy.
   return problemType && status === 404 ? "not_found" : "other";
 }

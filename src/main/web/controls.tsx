@@ -6,11 +6,13 @@ import {refresh, request} from "./api";
 export interface Action {
   title: string;
   description: string;
-  field?: {label: string; type: "text" | "password"};
+  field?: {label: string; type: "text" | "password"; required?: boolean};
+  /** A drop-down list, whose options map each label to its value. The first one is initially selected. */
+  choice?: {label: string; options: Record<string, string>};
   /** The label of a checkbox, which is initially cleared. */
   option?: string;
   /** If the result has a `warning` or a `notice` field, the dialog stays open to show it. */
-  run: (input: string, checked: boolean) => Promise<unknown>;
+  run: (input: string, checked: boolean, choice: string) => Promise<unknown>;
 }
 
 /** An action whose consequences must be looked up before the user can confirm it. */
@@ -89,7 +91,7 @@ export function ConfirmDialog() {
             setState({action, busy: true});
             const form = new FormData(event.currentTarget);
             action
-              .run(String(form.get("input") ?? "").trim(), form.has("option"))
+              .run(String(form.get("input") ?? "").trim(), form.has("option"), String(form.get("choice") ?? ""))
               .then(showResult, failure => setState({action, error: failure.message}))
               .then(refresh);
           }}
@@ -105,7 +107,22 @@ export function ConfirmDialog() {
           {action.field && !warning && (
             <label>
               {action.field.label}
-              <input name="input" type={action.field.type as "text"} autocomplete="off" />
+              <input
+                name="input"
+                type={action.field.type as "text"}
+                required={action.field.required}
+                autocomplete="off"
+              />
+            </label>
+          )}
+          {action.choice && !warning && (
+            <label>
+              {action.choice.label}
+              <select name="choice">
+                {Object.entries(action.choice.options).map(([label, value]) => (
+                  <option value={value}>{label}</option>
+                ))}
+              </select>
             </label>
           )}
           {action.option && !warning && (

@@ -1,10 +1,11 @@
-// The observer's list of all groups.
+// The observer's list of all groups, followed by their runs.
 import {useLayoutEffect, useMemo} from "preact/hooks";
 import type {GroupEntry, GroupList} from "./api";
 import {Message, setTitle, Unavailable, useObserved} from "./observed";
+import {describeOutcome} from "./results";
 import {groupUrl} from "./route";
-import {describeResult} from "./runs";
-import {describeState} from "./states";
+import {Runs} from "./runs";
+import {describeJobs, describeState} from "./states";
 import {Pills} from "./status";
 import {formatElapsed, formatNumber, formatSeconds, formatTime, pluralize} from "./text";
 
@@ -34,7 +35,7 @@ function Headline({list: {groups, asOf}}: {list: GroupList}) {
 }
 
 function LastRun({entry: {lastRun, job}, now}: {entry: GroupEntry; now: number}) {
-  const [tone, result] = lastRun ? describeResult(lastRun) : [];
+  const [tone, result] = lastRun ? describeOutcome(lastRun) : [];
   const elapsed = lastRun && formatElapsed(lastRun.endedAt ?? lastRun.startedAt, now);
   const lastSuccess = job?.lastSuccessAt
     ? `Last success ${formatElapsed(job.lastSuccessAt, now)} ago`
@@ -57,7 +58,8 @@ function LastRun({entry: {lastRun, job}, now}: {entry: GroupEntry; now: number})
 }
 
 function Row({entry, now}: {entry: GroupEntry; now: number}) {
-  const {group, state, reason, leader, standbys} = entry;
+  const {group, state, reason, leader, standbys, jobs} = entry;
+  const crontab = jobs && describeJobs(jobs);
   const {labels, tone} = describeState(entry);
   return (
     <tr class={needsAttention(entry) ? "attention" : undefined}>
@@ -72,8 +74,8 @@ function Row({entry, now}: {entry: GroupEntry; now: number}) {
       </td>
       <td data-label="Leader">{leader?.name}</td>
       <td data-label="Standbys">{(state !== "idle" || standbys > 0) && standbys}</td>
-      <td data-label="Last run">
-        <LastRun entry={entry} now={now} />
+      <td data-label={crontab ? "Crontab" : "Last run"}>
+        {crontab ? <span class={`dot ${crontab.tone}`}>{crontab.text}</span> : <LastRun entry={entry} now={now} />}
       </td>
     </tr>
   );
@@ -94,7 +96,7 @@ function GroupTable({list, stale, filter, onFilter, focusedGroup}: OverviewProps
   const matches = rows.filter(row => row.key.toLowerCase().includes(filter.trim().toLowerCase()));
   useLayoutEffect(() => void (focusedGroup && document.getElementById(linkId(focusedGroup))?.focus()), []);
   return (
-    <section aria-label="Groups" class={stale ? "groups stale" : "groups"}>
+    <section aria-label="Groups" class={stale ? "listing groups stale" : "listing groups"}>
       <div class="row spread">
         <h2 aria-live="polite">
           {matches.length < rows.length && `${formatNumber(matches.length)} of `}
@@ -119,7 +121,7 @@ function GroupTable({list, stale, filter, onFilter, focusedGroup}: OverviewProps
               <th>{stale ? "Last known state" : "State"}</th>
               <th>Leader</th>
               <th>Standbys</th>
-              <th>Last run</th>
+              <th>{list.groups.some(entry => entry.jobs) ? "Jobs or last run" : "Last run"}</th>
             </tr>
           </thead>
           <tbody>{matches}</tbody>
@@ -135,6 +137,7 @@ export function GroupOverview(props: OverviewProps) {
     <>
       {polled.fresh ? <Headline list={polled.fresh} /> : <Unavailable polled={polled} />}
       {!!polled.value?.groups.length && <GroupTable list={polled.value} stale={!polled.fresh} {...props} />}
+      <Runs path="runs" expected={!!polled.value?.groups.some(entry => entry.jobs || entry.lastRun)} allGroups />
     </>
   );
 }

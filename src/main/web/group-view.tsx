@@ -1,16 +1,17 @@
-import type {GroupStatus} from "./api";
+import {type GroupStatus, groupPath} from "./api";
 import {serverTime} from "./clock";
 import {Failures} from "./failures";
 import {Instances} from "./instances";
+import {Jobs} from "./jobs";
 import {Message, setTitle, Unavailable, useObserved} from "./observed";
 import {Rejections} from "./rejections";
 import {Runs} from "./runs";
 import {StatusPanel} from "./status";
 import {Timeline} from "./timeline";
 
-/** The observer's read-only view of one group. */
-export function GroupView({group}: {group: string}) {
-  const path = `groups/${encodeURIComponent(group)}`;
+/** The observer's view of one group. It offers no commands other than those for jobs. */
+export function GroupView({group, maySteer}: {group: string; maySteer: boolean}) {
+  const path = groupPath(group);
   const polled = useObserved<GroupStatus>(`${path}/status`, 2_000);
   const status = polled.fresh;
   if (polled.failure === "not_found")
@@ -26,7 +27,8 @@ export function GroupView({group}: {group: string}) {
       <StatusPanel summary={status} status={status} canManage={false} now={now} />
       <Failures failures={status.work?.failures} />
       <Rejections entries={status.deliveries?.rejected} />
-      <Runs runs={status.runs} />
+      <Jobs path={!!status.jobs && `${path}/jobs`} canManage={maySteer} />
+      <Runs path={`${path}/runs`} expected={!!(status.jobs || status.runs?.length)} />
       <Timeline path={`${path}/leadership/history`} now={now} latestOutage={status.outage} />
       <Instances members={status.instances} canManage={false} />
     </>

@@ -1,4 +1,4 @@
-// The page of `incumbent observe`: a list of all groups, and a read-only view of each.
+// The page of `incumbent observe`: a list of all groups, and a view of each.
 import {render} from "preact";
 import {useLayoutEffect, useRef} from "preact/hooks";
 import {type Access, getToken, usePolled} from "./api";
@@ -30,7 +30,7 @@ function Page() {
   function content() {
     if (!access) return <Unavailable polled={polledAccess} />;
     if (!access.maySee) return <SignInRequired subject="the groups" />;
-    if (group) return <GroupView key={group} group={group} />;
+    if (group) return <GroupView key={group} group={group} maySteer={access.maySteer} />;
     return <GroupOverview filter={filter} onFilter={setFilter} focusedGroup={previousGroup} />;
   }
 

@@ -16,6 +16,7 @@ import {serverTime, useTicks} from "./clock";
 import {ConfirmDialog} from "./controls";
 import {Failures} from "./failures";
 import {Instances} from "./instances";
+import {Jobs} from "./jobs";
 import {Rejections} from "./rejections";
 import {Runs} from "./runs";
 import {SignInButton, SignInRequired} from "./sign-in";
@@ -104,7 +105,8 @@ function Dashboard({leadership, access, ticks}: {leadership: Polled<Leadership>;
         />
         <Failures failures={status?.work?.failures} />
         <Rejections entries={status?.deliveries?.rejected} />
-        <Runs runs={status?.runs} />
+        <Jobs path={!!status?.jobs && "jobs"} canManage={canManage} />
+        {access?.maySee && <Runs path="runs" expected={!!(status?.jobs || status?.runs?.length)} />}
         <Timeline path="leadership/history" now={now} latestOutage={status?.outage} />
         <Instances
           members={status?.instances}

@@ -42,6 +42,8 @@ export interface GroupStatus {
   /** Like `job`, missing if the response comes from a release that does not monitor jobs. */
   problems?: string[];
   job?: Job | null;
+  /** Missing if the response comes from a release without `incumbent cron`. */
+  jobs?: JobCounts | null;
   /** Missing if the response comes from a release that does not report it. */
   rideThrough?: {available: boolean; reason: string | null; warning?: string | null} | null;
 }
@@ -52,7 +54,7 @@ export interface GroupList {
   groups: GroupEntry[];
 }
 
-export interface GroupEntry extends Pick<GroupStatus, "state" | "title" | "reason" | "leader" | "job"> {
+export interface GroupEntry extends Pick<GroupStatus, "state" | "title" | "reason" | "leader" | "job" | "jobs"> {
   group: string;
   problems: string[];
   standbys: number;
@@ -66,6 +68,51 @@ export interface Job {
   overdueAt: string | null;
   failed: boolean;
   overdue: boolean;
+}
+
+export interface JobCounts {
+  total: number;
+  failed: number;
+  overdue: number;
+  suspended: number;
+}
+
+export interface CronJob {
+  name: string;
+  schedule: string;
+  nextRunAt: string | null;
+  suspension: {until: string | null; reason: string} | null;
+  lastSuccessAt: string | null;
+  failed: boolean;
+  overdue: boolean;
+  lastRun: Run | null;
+}
+
+export interface Run {
+  /** Null for a run of `incumbent run --once`. */
+  id: number | null;
+  group: string;
+  job: string;
+  dueAt: string;
+  manual: boolean;
+  result: string;
+  detail: string | null;
+  hostname: string | null;
+  term: number | null;
+  startedAt: string | null;
+  millis: number | null;
+  exitCode: number | null;
+  hasOutput: boolean;
+}
+
+export interface RunPage {
+  runs: Run[];
+  next: string | null;
+}
+
+export interface RunOutput {
+  output: string | null;
+  omittedBytes: number;
 }
 
 export interface Work {
@@ -90,11 +137,9 @@ export interface DeliveryPause {
 }
 
 export interface JobRun {
-  term: number;
   hostname: string;
   startedAt: string;
   endedAt: string | null;
-  millis: number | null;
   outcome: string;
   exitCode: number | null;
   leftoversKilled?: boolean;

@@ -1,52 +1,140 @@
-import type {JobRun} from "./api";
-import {formatDuration, formatSeconds, formatTime} from "./text";
+// The runs of jobs and schedules, for one group or for all.
+import {useEffect, useRef, useState} from "preact/hooks";
+import {groupPath, type Run, type RunPage, usePolled} from "./api";
+import {PAGE_SIZE, Pager} from "./pager";
+import {describeDuration, Result} from "./results";
+import {groupUrl} from "./route";
+import {NO_FILTER, type RunFilter, RunFilters, toParameters} from "./run-filters";
+import {OutputDialog} from "./run-output";
+import {formatTime} from "./text";
 
-export function describeResult({outcome, exitCode, leftoversKilled}: JobRun): [tone: string, text: string] {
-  if (outcome === "running") return ["", "Running"];
-  if (leftoversKilled) return [exitCode === 0 ? "warn" : "bad", `Exit code ${exitCode}, remaining processes killed`];
-  if (outcome === "exited") return [exitCode === 0 ? "good" : "bad", `Exit code ${exitCode}`];
-  if (outcome === "timed_out") return ["bad", `Timed out (${exitCode})`];
-  return ["warn", outcome.charAt(0).toUpperCase() + outcome.slice(1).replaceAll("_", " ")];
+/** The name of a job, as a button that shows its runs. */
+export const JobLink = ({name}: {name: string}) => (
+  <button
+    type="button"
+    class="link"
+    title="Show the runs of this job"
+    onClick={() => dispatchEvent(new CustomEvent("show-runs", {detail: name}))}
+  >
+    {name}
+  </button>
+);
+
+const Row = ({run, showGroup, onOpen}: {run: Run; showGroup: boolean; onOpen: () => void}) => (
+  <tr>
+    <th scope="row" title={run.startedAt ? `Started: ${formatTime(run.startedAt)}` : undefined}>
+      {formatTime(run.dueAt)} {run.manual && <span class="dim">(manual)</span>}
+    </th>
+    {showGroup && (
+      <td data-label="Group">
+        <a href={groupUrl(run.group)}>{run.group}</a>
+      </td>
+    )}
+    <td data-label="Job">
+      <JobLink name={run.job} />
+    </td>
+    <td data-label="Host" title={run.term === null ? undefined : `Term ${run.term}`}>
+      {run.hostname}
+    </td>
+    <td data-label="Duration">{describeDuration(run)}</td>
+    <td class="result">
+      <Result run={run} />
+    </td>
+    <td class="actions">
+      {run.hasOutput && (
+        <button type="button" aria-haspopup="dialog" onClick={onOpen}>
+          Output
+        </button>
+      )}
+    </td>
+  </tr>
+);
+
+interface RunsProps {
+  path: string;
+  /** Whether the status reports a job. Otherwise, the section appears only if there are runs, such as a schedule's. */
+  expected: boolean;
+  allGroups?: boolean;
 }
 
-function describeDuration({outcome, millis}: JobRun) {
-  if (millis === null) return "Unknown";
-  return outcome === "running" ? formatSeconds(millis) : formatDuration(millis);
-}
+export function Runs({path, expected, allGroups = false}: RunsProps) {
+  // The cursors lead from the newest page to the current one.
+  const [{filter, cursors}, setQuery] = useState({filter: NO_FILTER, cursors: [] as string[]});
+  const [opened, setOpened] = useState<Run>();
+  const section = useRef<HTMLElement>(null);
+  const setFilter = (filter: RunFilter) => setQuery({filter, cursors: []});
+  useEffect(() => {
+    const showJob = (event: Event) => {
+      setFilter({...NO_FILTER, job: (event as CustomEvent).detail});
+      section.current?.focus();
+    };
+    addEventListener("show-runs", showJob);
+    return () => removeEventListener("show-runs", showJob);
+  }, []);
 
-/** Lists the recent runs of a job. A group that runs no job has no such section. */
-export function Runs({runs}: {runs?: JobRun[] | null}) {
-  if (!runs?.length) return null;
+  const filters = toParameters(filter);
+  const cursor = cursors.slice(-1).map(value => ["cursor", value]);
+  const query = new URLSearchParams([...filters, ...cursor, ["limit", String(PAGE_SIZE)]]);
+  const {value, error} = usePolled<RunPage>(`${path}?${query}`, 5_000);
+  // The previous rows stay while others load, so that the page does not jump.
+  const latest = useRef<RunPage | undefined>(undefined);
+  if (value || error) latest.current = value;
+  const runs = latest.current?.runs ?? [];
+  // Once the section has appeared, neither a filter without matches nor an outage hides it.
+  const visible = useRef(false);
+  visible.current ||= expected || runs.length > 0;
+  if (!visible.current) return null;
+
+  const emptyMessage = filters.length > 0 ? "No run matches these filters." : "No runs to show.";
+  const next = value?.next;
   return (
-    <section aria-label="Recent runs">
-      <h2>Recent runs</h2>
-      <table class="runs">
-        <thead>
-          <tr>
-            <th>Host</th>
-            <th>Started</th>
-            <th>Duration</th>
-            <th>Result</th>
-          </tr>
-        </thead>
-        <tbody>
-          {runs.map(run => {
-            const [tone, text] = describeResult(run);
-            return (
-              <tr key={run.term}>
-                <th scope="row" class="truncate" title={`${run.hostname}, term ${run.term}`}>
-                  {run.hostname}
-                </th>
-                <td>{formatTime(run.startedAt)}</td>
-                <td>{describeDuration(run)}</td>
-                <td>
-                  <span class={`dot ${tone}`}>{text}</span>
-                </td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
+    <section ref={section} tabIndex={-1} aria-label="Runs" class={error ? "listing runs stale" : "listing runs"}>
+      <h2>Runs</h2>
+      <RunFilters filter={filter} onChange={setFilter} />
+      <p class="dim" role="status">
+        {error ?? (runs.length === 0 && (value ? emptyMessage : "Loading…"))}
+      </p>
+      {runs.length > 0 && (
+        <table aria-busy={!value}>
+          <thead>
+            <tr>
+              <th class="time">Due</th>
+              {allGroups && <th>Group</th>}
+              <th>Job</th>
+              <th>Host</th>
+              <th class="duration">Duration</th>
+              <th class="result">Result</th>
+              <th class="actions">Output</th>
+            </tr>
+          </thead>
+          <tbody>
+            {runs.map(run => (
+              <Row
+                key={run.id ?? `${run.group} ${run.term}`}
+                run={run}
+                showGroup={allGroups}
+                onOpen={() => setOpened(run)}
+              />
+            ))}
+          </tbody>
+        </table>
+      )}
+      {(latest.current?.next || cursors.length > 0) && (
+        <Pager
+          label={`Page ${cursors.length + 1}`}
+          steps={[
+            ["Newer", cursors.length > 0 && (() => setQuery({filter, cursors: cursors.slice(0, -1)}))],
+            ["Older", !!next && (() => setQuery({filter, cursors: [...cursors, next]}))],
+          ]}
+        />
+      )}
+      {opened && (
+        <OutputDialog
+          run={opened}
+          path={`${allGroups ? `${groupPath(opened.group)}/runs` : path}/${opened.id}/output`}
+          onClose={() => setOpened(undefined)}
+        />
+      )}
     </section>
   );
 }

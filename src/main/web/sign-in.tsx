@@ -44,6 +44,14 @@ export function SignInRequired({subject}: {subject: string}) {
   );
 }
 
+/** Says which token a part of the page needs, and offers to enter it. */
+export const SignInHint = ({children}: {children: string}) => (
+  <p class="row">
+    <span class="dim">{children}</span>
+    <ActionButton action={signIn}>Sign in</ActionButton>
+  </p>
+);
+
 export const SignInButton = ({access}: {access?: Access}) => (
   <ActionButton action={signIn}>{signInLabel(access)}</ActionButton>
 );

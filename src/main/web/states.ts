@@ -1,4 +1,5 @@
-import type {GroupStatus} from "./api";
+import type {GroupStatus, JobCounts} from "./api";
+import {formatNumber, pluralize} from "./text";
 
 const STATE_STYLES: Record<string, {label: string; tone: string}> = {
   healthy: {label: "Healthy", tone: "good"},
@@ -31,4 +32,14 @@ export function describeState({state, problems = []}: Pick<GroupStatus, "state" 
   if (labels.length > 0) return {labels, tone: "problem"};
   if (problems.length > 0 && state !== "degraded") return {labels: ["Needs attention"], tone: "problem"};
   return {labels: [label], tone};
+}
+
+/** Summarizes the jobs of a crontab, such as "30 jobs, 2 failed, 1 suspended". */
+export function describeJobs({total, failed, overdue, suspended}: JobCounts) {
+  const counts = Object.entries({failed, overdue, suspended})
+    .filter(([, count]) => count > 0)
+    .map(([state, count]) => `${formatNumber(count)}\u00a0${state}`);
+  const text = [pluralize(total, "job"), ...counts].join(", ");
+  if (failed > 0 || overdue > 0) return {text, tone: "bad"};
+  return {text, tone: suspended > 0 ? "warn" : "good"};
 }

@@ -2,7 +2,7 @@
 import type {ComponentChildren} from "preact";
 import {type GroupStatus, type Job, type Leadership, type Queue, runbookUrl, type StoreStatus} from "./api";
 import {ActionButton, handoverCommand, operatorCommand} from "./controls";
-import {describeState, UNKNOWN_STYLE} from "./states";
+import {describeJobs, describeState, UNKNOWN_STYLE} from "./states";
 import {displayName, formatDuration, formatElapsed, formatSeconds, formatTime} from "./text";
 
 export type Summary = Pick<GroupStatus, "state" | "title" | "reason"> &
@@ -182,7 +182,8 @@ interface DetailsProps {
 }
 
 function Details({status, leadership, queue, now}: DetailsProps) {
-  const {leader, outage, work, job, rideThrough} = status ?? {};
+  const {leader, outage, work, job, jobs, rideThrough} = status ?? {};
+  const crontab = jobs && describeJobs(jobs);
   const [queueTone, queueText] = queue ? describeQueue(queue) : [];
   return (
     <dl>
@@ -194,6 +195,11 @@ function Details({status, leadership, queue, now}: DetailsProps) {
       {leader && leader.hostname !== leader.name && <Field name="Host">{leader.hostname}</Field>}
       {work?.state && <WorkState state={work.state} failing={work.failing} />}
       {job && <JobFields job={job} now={now} />}
+      {crontab && (
+        <Field name="Crontab" tone={crontab.tone}>
+          {crontab.text}
+        </Field>
+      )}
       {leadership?.role === "leader" && (
         <Field name="Leadership valid for">
           <progress
