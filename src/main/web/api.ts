@@ -11,7 +11,7 @@ const STALE_GRACE_MILLIS = 2_500;
 const MAX_SAFE_DIGITS = 15;
 
 /** The cause of a failed request. */
-export type Failure = "no_response" | "database" | "not_found" | "denied" | "other";
+export type Failure = "no_response" | "database" | "not_found" | "unauthenticated" | "other";
 
 /** The status panel explains these failures, so that the other sections need not repeat the explanation. */
 const OUTAGES: Failure[] = ["no_response", "database"];
@@ -40,7 +40,7 @@ const preserveLongNumbers = (_key: string, value: unknown, context?: {source?: s
 
 function classifyFailure(status: number, problemType?: string): Failure {
   if (problemType?.endsWith("/ledger-unavailable")) return "database";
-  if (status === 401 || status === 403) return "denied";
+  if (status === 401) return "unauthenticated";
   // A 404 without a problem document comes from a reverse proxy.
   return problemType && status === 404 ? "not_found" : "other";
 }

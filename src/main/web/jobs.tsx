@@ -12,8 +12,8 @@ import {formatNumber, formatTime} from "./text";
 
 function describeJobState({suspension, failed, overdue, lastSuccessAt, lastRun}: CronJob) {
   if (suspension) {
-    const until = suspension.until ? ` (until ${formatTime(suspension.until)})` : "";
-    return {labels: ["Suspended"], tone: "warn", note: `${suspension.reason}${until}`};
+    const until = suspension.until ? `Until ${formatTime(suspension.until)}` : "Until resumed";
+    return {labels: ["Suspended"], tone: "warn", note: suspension.reason ? `${until}: ${suspension.reason}` : until};
   }
   if (failed || overdue) {
     const note = lastSuccessAt ? `Last success: ${formatTime(lastSuccessAt)}` : "No success recorded";
@@ -71,6 +71,7 @@ export function Jobs({path, canManage}: JobsProps) {
   const page = Math.min(selectedPage, lastPage);
   const first = page * PAGE_SIZE;
   const shown = matches.slice(first, first + PAGE_SIZE);
+  const emptyMessage = value?.jobs.length ? "No job matches this filter." : "The crontab has no jobs.";
   return (
     <section aria-label="Jobs" class={error ? "listing jobs stale" : "listing jobs"}>
       <div class="row spread">
@@ -87,7 +88,7 @@ export function Jobs({path, canManage}: JobsProps) {
         />
       </div>
       <p class="dim" role="status">
-        {error ?? (value ? shown.length === 0 && "No job matches this filter." : "Loading…")}
+        {error ?? (value ? shown.length === 0 && emptyMessage : "Loading…")}
       </p>
       {shown.length > 0 && (
         <table>

@@ -42,7 +42,7 @@ function explain({
         runbook: "IncumbentObserverDown",
       };
     case "not_found":
-    case "denied":
+    case "unauthenticated":
     case "other":
       return {reason: error, action: "Check the observer and any reverse proxy in front of it."};
   }

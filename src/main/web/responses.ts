@@ -81,7 +81,7 @@ export interface CronJob {
   name: string;
   schedule: string;
   nextRunAt: string | null;
-  suspension: {until: string | null; reason: string} | null;
+  suspension: {until: string | null; reason: string | null} | null;
   lastSuccessAt: string | null;
   failed: boolean;
   overdue: boolean;

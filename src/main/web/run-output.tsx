@@ -28,7 +28,8 @@ export function OutputDialog({run, path, onClose}: {run: Run; path: string; onCl
   useLayoutEffect(() => dialog.current?.showModal(), []);
 
   function content() {
-    if (failure === "denied") return <SignInHint>Reading the output requires a viewer or operator token.</SignInHint>;
+    if (failure === "unauthenticated")
+      return <SignInHint>Reading the output requires a viewer or operator token.</SignInHint>;
     return value ? <Text {...value} /> : <p role="status">{error ?? "Loading…"}</p>;
   }
 
