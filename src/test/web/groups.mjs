@@ -19,8 +19,10 @@ const HEADLINE = "3 of 20 groups need attention";
 
 const proxy = await startPrefixProxy(observerUrl);
 const page = await openPage(proxy.url, newPage => newPage.clock.install());
-const link = name => page.getByRole("link", {name, exact: true});
-const row = name => page.getByRole("row").filter({has: link(name)});
+const groups = page.getByRole("region", {name: "Groups"});
+// The list of runs, which comes later, also links to the groups.
+const link = name => page.getByRole("link", {name, exact: true}).first();
+const row = name => groups.getByRole("row").filter({has: page.getByRole("link", {name, exact: true})});
 const filter = page.getByLabel("Filter by name");
 
 async function requiresSignIn() {
@@ -32,7 +34,7 @@ async function requiresSignIn() {
 
 async function listsProblemsFirst() {
   await expectHeading(page, HEADLINE);
-  const names = await page.getByRole("rowheader").allInnerTexts();
+  const names = await groups.getByRole("rowheader").allInnerTexts();
   const expected = [failed, overdue, crashing].sort();
   assert.equal(names.length, 20);
   assert.deepEqual(names.slice(0, 3), expected);
@@ -40,6 +42,7 @@ async function listsProblemsFirst() {
   await expectText(row(failed), /^Job failed$/);
   await expectText(row(overdue), /^Job overdue$/);
   await expectText(row(crashing), /^Work failing$/);
+  await expectText(page.getByRole("region", {name: "Runs"}), /report.*Succeeded/);
   await checkLayoutAndAccessibility(page, "groups");
 }
 
@@ -55,11 +58,12 @@ async function linksToReadOnlyStatus() {
   await link(crashing).click();
   await expectText(page, /Work failing.*Recent work failures.*leader change.*Instances/);
   assert.equal(await page.locator("main button[aria-haspopup]").count(), 0);
+  assert.equal(await page.getByRole("region", {name: /^(Jobs|Runs)$/}).count(), 0);
   await link("All groups").click();
   await link(failed).click();
   await expectHeading(page, "Idle (last run failed)");
   await page.reload();
-  await expectText(page, /Job failed.*Last success.*Expected every.*Recent runs.*Exit code.*leader change/);
+  await expectText(page, /Job failed.*Last success.*Expected every.*Runs.*Failed exit code 3.*leader change/);
   await checkLayoutAndAccessibility(page, "group");
   await page.goto(`${proxy.url}#group=no-such-group`);
   await expectHeading(page, "Group not found");

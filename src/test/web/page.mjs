@@ -82,15 +82,17 @@ async function checkSimulatedStates(leader) {
       api => Object.assign(api.status, {state: "newer", title: "A state from a newer version"}),
     ],
     "idle-job": [
-      /Between runs.*MON-FRI.*Recent runs.*cron-2.*Unknown.*cron-1.*1\.5\ss.*Exit code 3, remaining processes killed/,
+      /Between runs.*MON-FRI.*Runs.*cron-2.*A newer result.*cron-1.*1\.5\ss.*Failed its remaining processes were killed/,
       api => {
-        const run = {startedAt: api.status.asOf, millis: null, outcome: "unknown", exitCode: null};
+        const run = {id: null, group: "orders", job: "orders", dueAt: api.status.asOf, millis: null};
+        const detail = "its remaining processes were killed";
         const runs = [
-          {...run, term: 2, hostname: "cron-2"},
-          {...run, term: 1, hostname: "cron-1", millis: 1500, outcome: "exited", exitCode: 3, leftoversKilled: true},
+          {...run, term: 2, hostname: "cron-2", result: "a_newer_result"},
+          {...run, term: 1, hostname: "cron-1", millis: 1500, result: "failed", detail},
         ];
+        api.runs = {runs, next: null};
         const job = {expectCron: "CRON_TZ=America/Los_Angeles 0 2 * * MON-FRI"};
-        Object.assign(api.status, {state: "idle", title: "Idle", leader: null, runs, job});
+        Object.assign(api.status, {state: "idle", title: "Idle", leader: null, job});
       },
     ],
     "overdue-job": [
