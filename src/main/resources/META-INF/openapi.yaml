@@ -13,6 +13,7 @@ tags:
   - {name: Database, description: Database health and initialization.}
   - {name: For balancers, description: Health checks that let a load balancer route to the leader or to standbys.}
   - {name: Instances, description: The instances in the election group.}
+  - {name: Jobs, description: "The jobs of a crontab, and the runs of all jobs and schedules."}
   - {name: Leadership, description: "Leadership status, history, events and fencing tokens."}
   - {name: Observer, description: "All groups in the database. Only `incumbent observe` serves these paths."}
   - {name: Operators, description: Operator commands and permissions.}
@@ -355,6 +356,7 @@ paths:
                         - {term: 7, instance: web-0-1c9e04ab, hostname: web-0, failedAt: "2026-01-02T03:04:30Z",
                            cause: exited, exitCode: 3, quick: true}
                     job: null
+                    jobs: null
                     problems: []
                     deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: [], rejected: []}
         "400": {$ref: "#/components/responses/Invalid"}
@@ -1494,6 +1496,213 @@ paths:
         "500": {$ref: "#/components/responses/Unexpected"}
         "503": {$ref: "#/components/responses/NoDatabase"}
         default: {$ref: "#/components/responses/Other"}
+  /jobs:
+    get:
+      tags: [Jobs]
+      summary: List the jobs of the crontab
+      description: Returns the jobs that the group runs with `incumbent cron`, other than retired ones.
+      operationId: jobs
+      security: [{token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/JobList"}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Jobs]
+      summary: List the jobs of the crontab
+      description: Returns the same status and headers as GET, without a body.
+      operationId: jobsHead
+      security: [{token: []}]
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
+  /jobs/{name}/run:
+    post:
+      tags: [Jobs]
+      summary: Run a job now
+      description: >-
+        Requests one run in addition to the schedule, also of a suspended job. The run is `pending` until the leader
+        starts it.
+      operationId: runJob
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/JobName"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Reason"}
+            examples: {one: {value: {reason: disk space freed}}}
+        required: false
+      responses:
+        "200": {$ref: "#/components/responses/RunRequested"}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "409": {$ref: "#/components/responses/JobRunning"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /jobs/{name}/suspend:
+    post:
+      tags: [Jobs]
+      summary: Suspend a job
+      description: >-
+        Skips the job's scheduled runs, and stops it from counting as failed or overdue. A run in progress continues.
+        The request replaces an earlier suspension.
+      operationId: suspendJob
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/JobName"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Suspend"}
+            examples: {one: {value: {reason: database migration, forSeconds: 3600}}}
+        required: true
+      responses:
+        "200": {$ref: "#/components/responses/JobChanged"}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /jobs/{name}/resume:
+    post:
+      tags: [Jobs]
+      summary: Resume a job
+      description: >-
+        Ends a suspension. Skipped runs are not made up. The request has no effect if the job is not suspended.
+      operationId: resumeJob
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/JobName"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Reason"}
+            examples: {one: {value: {reason: migration finished}}}
+        required: false
+      responses:
+        "200": {$ref: "#/components/responses/JobChanged"}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /runs:
+    get:
+      tags: [Jobs]
+      summary: List runs
+      description: >-
+        Returns the runs of crontab jobs, schedules and `incumbent run --once` jobs, including missed and skipped runs.
+        An instance returns the runs of its group, and an observer those of all groups.
+      operationId: runs
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/JobFilter"}
+        - {$ref: "#/components/parameters/Result"}
+        - {$ref: "#/components/parameters/DueFrom"}
+        - {$ref: "#/components/parameters/DueTo"}
+        - {$ref: "#/components/parameters/RunCursor"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200": {$ref: "#/components/responses/RunPage"}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Jobs]
+      summary: List runs
+      description: Returns the same status and headers as GET, without a body.
+      operationId: runsHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/JobFilter"}
+        - {$ref: "#/components/parameters/Result"}
+        - {$ref: "#/components/parameters/DueFrom"}
+        - {$ref: "#/components/parameters/DueTo"}
+        - {$ref: "#/components/parameters/RunCursor"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         "503": {description: Same as GET.}, default: {description: Same as GET.}}
+  /runs/{id}/output:
+    get:
+      tags: [Jobs]
+      summary: Get the output of a run
+      description: >-
+        Returns the end of what a crontab job printed. Output can contain secrets, so even a local caller needs a viewer
+        token.
+      operationId: runOutput
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/RunId"}
+      responses:
+        "200": {$ref: "#/components/responses/RunOutput"}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOutput"}
+        "404": {$ref: "#/components/responses/NoSuchRun"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Jobs]
+      summary: Get the output of a run
+      description: Returns the same status and headers as GET, without a body.
+      operationId: runOutputHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/RunId"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         "503": {description: Same as GET.}, default: {description: Same as GET.}}
   /groups:
     get:
       tags: [Observer]
@@ -1525,6 +1734,7 @@ paths:
                                   startedAt: "2026-01-02T02:00:00Z", endedAt: "2026-01-02T02:10:00Z", millis: 600000}
                         job: {expectEveryMillis: 86400000, lastSuccessAt: "2026-01-02T02:10:00Z",
                               expectCron: null, overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
+                        jobs: null
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoViewer"}
@@ -1592,6 +1802,7 @@ paths:
                     work: null
                     job: {expectEveryMillis: 86400000, lastSuccessAt: "2026-01-02T02:10:00Z",
                           expectCron: null, overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
+                    jobs: null
                     problems: []
                     deliveries: {dead: 0, oldestWaitingSeconds: 0.0, failing: false, pauses: [], rejected: []}
         "400": {$ref: "#/components/responses/InvalidQuery"}
@@ -1677,6 +1888,216 @@ paths:
         - {$ref: "#/components/parameters/To"}
         - {$ref: "#/components/parameters/HistoryCursor"}
         - {$ref: "#/components/parameters/Limit"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         "503": {description: Same as GET.}, default: {description: Same as GET.}}
+  /groups/{group}/jobs:
+    get:
+      tags: [Observer]
+      summary: List the jobs of any group
+      description: Returns the same document as `GET /jobs`.
+      operationId: observedJobs
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+      responses:
+        "200": {$ref: "#/components/responses/JobList"}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
+        "404": {$ref: "#/components/responses/NoSuchGroup"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Observer]
+      summary: List the jobs of any group
+      description: Returns the same status and headers as GET, without a body.
+      operationId: observedJobsHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         "503": {description: Same as GET.}, default: {description: Same as GET.}}
+  /groups/{group}/jobs/{name}/run:
+    post:
+      tags: [Observer]
+      summary: Run a job of any group now
+      description: Has the same effect as `POST /jobs/{name}/run`.
+      operationId: runObservedJob
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+        - {$ref: "#/components/parameters/JobName"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Reason"}
+            examples: {one: {value: {reason: disk space freed}}}
+        required: false
+      responses:
+        "200": {$ref: "#/components/responses/RunRequested"}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoJobOperator"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "409": {$ref: "#/components/responses/JobRunning"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /groups/{group}/jobs/{name}/suspend:
+    post:
+      tags: [Observer]
+      summary: Suspend a job of any group
+      description: Has the same effect as `POST /jobs/{name}/suspend`.
+      operationId: suspendObservedJob
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+        - {$ref: "#/components/parameters/JobName"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Suspend"}
+            examples: {one: {value: {reason: database migration, forSeconds: 3600}}}
+        required: true
+      responses:
+        "200": {$ref: "#/components/responses/JobChanged"}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoJobOperator"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /groups/{group}/jobs/{name}/resume:
+    post:
+      tags: [Observer]
+      summary: Resume a job of any group
+      description: Has the same effect as `POST /jobs/{name}/resume`.
+      operationId: resumeObservedJob
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+        - {$ref: "#/components/parameters/JobName"}
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Reason"}
+            examples: {one: {value: {reason: migration finished}}}
+        required: false
+      responses:
+        "200": {$ref: "#/components/responses/JobChanged"}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoJobOperator"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /groups/{group}/runs:
+    get:
+      tags: [Observer]
+      summary: List the runs of any group
+      description: Returns the same document as `GET /runs`.
+      operationId: observedRuns
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+        - {$ref: "#/components/parameters/JobFilter"}
+        - {$ref: "#/components/parameters/Result"}
+        - {$ref: "#/components/parameters/DueFrom"}
+        - {$ref: "#/components/parameters/DueTo"}
+        - {$ref: "#/components/parameters/RunCursor"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200": {$ref: "#/components/responses/RunPage"}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoViewer"}
+        "404": {$ref: "#/components/responses/NoSuchJob"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Observer]
+      summary: List the runs of any group
+      description: Returns the same status and headers as GET, without a body.
+      operationId: observedRunsHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+        - {$ref: "#/components/parameters/JobFilter"}
+        - {$ref: "#/components/parameters/Result"}
+        - {$ref: "#/components/parameters/DueFrom"}
+        - {$ref: "#/components/parameters/DueTo"}
+        - {$ref: "#/components/parameters/RunCursor"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         "503": {description: Same as GET.}, default: {description: Same as GET.}}
+  /groups/{group}/runs/{id}/output:
+    get:
+      tags: [Observer]
+      summary: Get the output of a run of any group
+      description: Returns the same document as `GET /runs/{id}/output`.
+      operationId: observedRunOutput
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+        - {$ref: "#/components/parameters/RunId"}
+      responses:
+        "200": {$ref: "#/components/responses/RunOutput"}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOutput"}
+        "404": {$ref: "#/components/responses/NoSuchRun"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Observer]
+      summary: Get the output of a run of any group
+      description: Returns the same status and headers as GET, without a body.
+      operationId: observedRunOutputHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/CronGroup"}
+        - {$ref: "#/components/parameters/RunId"}
       responses:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
          "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
@@ -1914,7 +2335,7 @@ components:
       description: The status of the election group. The text fields are meant for people and may be reworded.
       type: object
       required: [group, asOf, reportedBy, state, title, reason, action, runbook, runbookUrl, leader, standbys,
-                worstCaseFailoverMillis, rideThrough, pause, outage, instances, runs, work, job, problems,
+                worstCaseFailoverMillis, rideThrough, pause, outage, instances, runs, work, job, jobs, problems,
                 deliveries]
       properties:
         deliveries: {anyOf: [{$ref: "#/components/schemas/DeliveryHealth"}, {type: "null"}],
@@ -1928,8 +2349,9 @@ components:
           examples: [healthy],
           description: "The overall state. There is a leader in the first four states. `degraded` means that the
             leader's renewal is overdue, that the responding instance cannot reach a store, that the work keeps failing
-            or is slow to stop, that the job has failed or is overdue, or that every recent delivery has
-            failed. `idle` means that the group is between the runs of a job, and needs no leader. `unknown` means that the
+            or is slow to stop, that a job has failed or is overdue, that a crontab is invalid, that the leader lacks a
+            schedule, or that every recent delivery has failed.
+            `idle` means that the group is between the runs of a job, and needs no leader. `unknown` means that the
             responding instance is not the leader and cannot query PostgreSQL."}
         title: {type: string, examples: ["Leader: web-0"], description: A short headline.}
         reason: {type: string, examples: [1 standby is available.], description: Why the group is in this state.}
@@ -1973,7 +2395,10 @@ components:
           description: "The group's work. Null if there is neither a state nor a recent failure to report, or if
             PostgreSQL could not be queried."}
         job: {anyOf: [{$ref: "#/components/schemas/Job"}, {type: "null"}],
-          description: "The group's job. Null if it runs none, or if PostgreSQL could not be queried."}
+          description: "The group's `incumbent run --once` job. Null if it runs none, or if PostgreSQL could not be
+            queried."}
+        jobs: {anyOf: [{$ref: "#/components/schemas/JobCounts"}, {type: "null"}],
+          description: "The jobs of the group's crontab. Null if it has none, or if PostgreSQL could not be queried."}
         problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"},
           description: Why the group needs attention. Empty if it does not.}
     GroupProblem:
@@ -1995,7 +2420,7 @@ components:
     GroupEntry:
       description: An excerpt of the status of a group.
       type: object
-      required: [group, state, title, reason, leader, standbys, lastRun, job, problems]
+      required: [group, state, title, reason, leader, standbys, lastRun, job, jobs, problems]
       properties:
         group: {type: string, examples: [backup], description: The name of the election group.}
         state: {type: string, enum: [healthy, no_standby, degraded, paused, idle, no_leader], examples: [idle],
@@ -2009,7 +2434,10 @@ components:
         lastRun: {anyOf: [{$ref: "#/components/schemas/JobRun"}, {type: "null"}],
           description: "The job's most recent run, which may still be running. Null if there is none."}
         job: {anyOf: [{$ref: "#/components/schemas/Job"}, {type: "null"}],
-          description: "The group's job. Null if it runs none, or if PostgreSQL could not be queried."}
+          description: "The group's `incumbent run --once` job. Null if it runs none, or if PostgreSQL could not be
+            queried."}
+        jobs: {anyOf: [{$ref: "#/components/schemas/JobCounts"}, {type: "null"}],
+          description: "The jobs of the group's crontab. Null if it has none, or if PostgreSQL could not be queried."}
         problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"},
           description: Why the group needs attention. Empty if it does not.}
     Job:
@@ -2162,6 +2590,131 @@ components:
         leftoversKilled: {type: boolean, examples: [false],
           description: "Whether Incumbent stopped processes that outlived the job's first process, other than idle
             helpers such as `gpg-agent`. This does not make the run a failure."}
+    JobCounts:
+      description: The number of jobs in a crontab, by state.
+      type: object
+      required: [total, failed, overdue, suspended]
+      properties:
+        total: {type: integer, format: int32, examples: [30], description: All jobs that are not retired.}
+        failed: {type: integer, format: int32, examples: [1], description: The jobs that have failed.}
+        overdue: {type: integer, format: int32, examples: [0], description: The jobs that are overdue.}
+        suspended: {type: integer, format: int32, examples: [0], description: The jobs that are suspended.}
+    JobList:
+      description: The jobs of a crontab.
+      type: object
+      required: [jobs]
+      properties:
+        jobs: {type: array, items: {$ref: "#/components/schemas/CronJob"},
+          description: "The jobs that have failed or are overdue and then all others, each sorted by name."}
+    CronJob:
+      description: A job of `incumbent cron`. While it is suspended, it is neither failed nor overdue.
+      type: object
+      required: [group, name, schedule, nextRunAt, timeoutMillis, suspension, lastSuccessAt, overdueAt, failed, overdue,
+                 lastRun]
+      properties:
+        group: {type: string, examples: [cron], description: The name of the election group.}
+        name: {type: string, examples: [backup], description: The name of the job.}
+        schedule: {type: string, examples: [0 2 * * * UTC], description: The cron expression and its time zone.}
+        nextRunAt: {type: [string, "null"], format: date-time, examples: ["2026-01-03T02:00:00Z"],
+          description: The next scheduled time that no suspension covers. Null if there is none.}
+        timeoutMillis: {type: [integer, "null"], format: int64, examples: [3600000],
+          description: How long a run may take. Null if there is no limit.}
+        suspension:
+          type: [object, "null"]
+          description: The current suspension. Null if the job is not suspended.
+          required: [until, reason]
+          properties:
+            until: {type: [string, "null"], format: date-time, examples: ["2026-01-02T03:30:00Z"],
+              description: When the suspension ends. Null if it lasts until the job is resumed.}
+            reason: {type: [string, "null"], examples: [database migration],
+              description: The reason that the operator gave.}
+        lastSuccessAt: {type: [string, "null"], format: date-time, examples: ["2026-01-01T02:10:00Z"],
+          description: When a run last ended with exit code 0. Null if none has.}
+        overdueAt: {type: [string, "null"], format: date-time, examples: ["2026-01-02T03:00:00Z"],
+          description: When the job is overdue unless it succeeds first. Null if it has no deadline.}
+        failed: {type: boolean, examples: [false],
+          description: "Whether a run has failed, timed out, been interrupted or been missed since the last success.
+            After a missed or interrupted run, it stays true for at least five minutes."}
+        overdue: {type: boolean, examples: [false], description: Whether `overdueAt` has passed.}
+        lastRun: {anyOf: [{$ref: "#/components/schemas/Run"}, {type: "null"}],
+          description: "The run that is running or pending, or else the one that was due last. Null if there is none."}
+    Suspend:
+      description: A request to suspend a job.
+      type: object
+      required: [reason]
+      properties:
+        reason: {type: string, minLength: 1, maxLength: 500, examples: [database migration],
+          description: "A one-line reason, which is shown with the job and recorded with the command."}
+        forSeconds: {type: integer, minimum: 1, maximum: 31536000, examples: [3600],
+          description: "How long the suspension lasts. By default, it lasts until the job is resumed."}
+    ChangedJob:
+      description: The result of suspending or resuming a job.
+      type: object
+      required: [job]
+      properties:
+        job: {$ref: "#/components/schemas/CronJob", description: The job after the command.}
+    RequestedRun:
+      description: The result of requesting a run.
+      type: object
+      required: [job, run]
+      properties:
+        job: {$ref: "#/components/schemas/CronJob", description: The job after the command.}
+        run: {$ref: "#/components/schemas/Run", description: The requested run.}
+    Run:
+      description: >-
+        One run of a crontab job, a schedule or an `incumbent run --once` job, whether or not it started. Timestamps use
+        the database clock.
+      type: object
+      required: [id, group, job, dueAt, manual, result, detail, hostname, term, startedAt, endedAt, millis, exitCode,
+                 hasOutput]
+      properties:
+        id: {type: [integer, "null"], format: int64, examples: [4711],
+          description: The ID of the run. Null for a run that `incumbent run --once` has started.}
+        group: {type: string, examples: [cron], description: The name of the election group.}
+        job: {type: string, examples: [backup],
+          description: The name of the job or schedule. A job of `incumbent run --once` has the name of its group.}
+        dueAt: {type: string, $ref: "#/components/schemas/Instant",
+          description: "The scheduled time, when an operator requested the run, or when the term of an
+            `incumbent run --once` job began."}
+        manual: {type: boolean, examples: [false], description: Whether an operator requested the run.}
+        result: {type: string, examples: [succeeded],
+          description: "One of `pending` (waiting for the leader), `running`, `succeeded`, `failed`, `timed_out`,
+            `interrupted`, `unknown` (the term ended before a result was recorded), `missed`, `skipped` or `queued` (a
+            schedule has stored its signal). More values may be added."}
+        detail: {type: [string, "null"], examples: [its remaining processes were killed],
+          description: "The cause of the result, as text for people. Null if there is nothing to add."}
+        hostname: {type: [string, "null"], examples: [cron-0],
+          description: The host or pod that started the run. Null if none has.}
+        term: {type: [integer, "null"], format: int64, examples: [7],
+          description: The term in which the run started. Null if it has not started.}
+        startedAt: {type: [string, "null"], format: date-time, examples: ["2026-01-02T02:00:00.010Z"],
+          description: When the run started. Null if it has not.}
+        endedAt: {type: [string, "null"], format: date-time, examples: ["2026-01-02T02:00:01.510Z"],
+          description: When the run ended. Null if no end was recorded.}
+        millis: {type: [integer, "null"], format: int64, examples: [1500],
+          description: "The duration of the run, or its duration so far. Null if it has not started or is unknown."}
+        exitCode: {type: [integer, "null"], format: int32, examples: [0],
+          description: "The job's exit code, or 124 if it timed out. Null if there is none."}
+        hasOutput: {type: boolean, examples: [true],
+          description: Whether output was stored for the run. It may have been deleted since.}
+    RunPage:
+      description: One page of runs.
+      type: object
+      required: [runs, next]
+      properties:
+        runs: {type: array, items: {$ref: "#/components/schemas/Run"}, description: "The runs, latest due time first."}
+        next: {type: [string, "null"], examples: [1767319200000000-4711],
+          description: The `cursor` parameter for the next page. Null on the last page.}
+    RunOutput:
+      description: The standard output and standard error of a run.
+      type: object
+      required: [run, output, omittedBytes]
+      properties:
+        run: {$ref: "#/components/schemas/Run", description: The run.}
+        output: {type: [string, "null"], examples: ["done\n"],
+          description: "The last 64 kB that the job printed, as text that is safe to display. Null if it is not stored."}
+        omittedBytes: {type: integer, format: int64, examples: [0],
+          description: How many bytes the job printed before that.}
     LastError:
       description: The most recent failure of a store.
       type: object
@@ -2846,6 +3399,42 @@ components:
       required: true
     Group: {name: group, in: path, required: true, description: The name of a group., schema: {type: string},
       example: backup}
+    CronGroup: {name: group, in: path, required: true, description: The name of a group., schema: {type: string},
+      example: cron}
+    JobName: {name: name, in: path, required: true, description: The name of a crontab job., schema: {type: string},
+      example: backup}
+    RunId:
+      name: id
+      in: path
+      required: true
+      description: The ID of a run, as returned by `GET /runs`.
+      schema: {type: string, pattern: "^[0-9]{1,18}$"}
+      example: "4711"
+    JobFilter:
+      name: job
+      in: query
+      description: Return only the runs of the job or schedule with this name.
+      schema: {type: string, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]{1,200}$"}
+      example: backup
+    Result:
+      name: result
+      in: query
+      description: >-
+        Return only runs with this result. `unsuccessful` stands for `failed`, `timed_out`, `interrupted`, `unknown` and
+        `missed`.
+      schema:
+        type: string
+        enum: [unsuccessful, pending, running, succeeded, failed, timed_out, interrupted, unknown, missed, skipped,
+               queued]
+    DueFrom: {name: from, in: query,
+      description: Return only runs that were due at or after this time., schema: {type: string, format: date-time}}
+    DueTo: {name: to, in: query, schema: {type: string, format: date-time},
+      description: Return only runs that were due before this time. Must be later than `from`.}
+    RunCursor:
+      name: cursor
+      in: query
+      description: The pagination cursor. Use the value of `next` from the previous page.
+      schema: {type: string, pattern: "^[0-9]{1,17}-([0-9]{1,18}|t[0-9]{1,18}-[!-~]{1,200})$"}
     InstanceId:
       name: id
       in: path
@@ -2974,6 +3563,123 @@ components:
           examples:
             underWay:
               value: {leader: web-0-5b1c7d10, term: 7, work: stopping, warning: The leader's work is still stopping.}
+    JobList:
+      description: The jobs.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/JobList"}
+          examples:
+            one:
+              value:
+                jobs:
+                  - group: cron
+                    name: backup
+                    schedule: 0 2 * * * UTC
+                    nextRunAt: "2026-01-03T02:00:00Z"
+                    timeoutMillis: null
+                    suspension: null
+                    lastSuccessAt: "2026-01-01T02:10:00Z"
+                    overdueAt: "2026-01-02T03:00:00Z"
+                    failed: true
+                    overdue: false
+                    lastRun:
+                      {id: 4711, group: cron, job: backup, dueAt: "2026-01-02T02:00:00Z", manual: false,
+                       result: failed, detail: null, hostname: cron-0, term: 7, exitCode: 3, hasOutput: true,
+                       startedAt: "2026-01-02T02:00:00.010Z", endedAt: "2026-01-02T02:00:01.510Z", millis: 1500}
+    RunRequested:
+      description: The run is stored, and waits for the leader.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/RequestedRun"}
+          examples:
+            one:
+              value:
+                job:
+                  group: cron
+                  name: backup
+                  schedule: 0 2 * * * UTC
+                  nextRunAt: "2026-01-03T02:00:00Z"
+                  timeoutMillis: null
+                  suspension: null
+                  lastSuccessAt: "2026-01-01T02:10:00Z"
+                  overdueAt: "2026-01-02T03:00:00Z"
+                  failed: true
+                  overdue: false
+                  lastRun:
+                    {id: 4712, group: cron, job: backup, dueAt: "2026-01-02T02:30:00Z", manual: true,
+                     result: pending, detail: null, hostname: null, term: null, exitCode: null, hasOutput: false,
+                     startedAt: null, endedAt: null, millis: null}
+                run:
+                  {id: 4712, group: cron, job: backup, dueAt: "2026-01-02T02:30:00Z", manual: true,
+                   result: pending, detail: null, hostname: null, term: null, exitCode: null, hasOutput: false,
+                   startedAt: null, endedAt: null, millis: null}
+    JobChanged:
+      description: The command is stored.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/ChangedJob"}
+          examples:
+            one:
+              value:
+                job:
+                  group: cron
+                  name: backup
+                  schedule: 0 2 * * * UTC
+                  nextRunAt: "2026-01-03T02:00:00Z"
+                  timeoutMillis: null
+                  suspension: {until: "2026-01-02T03:30:00Z", reason: database migration}
+                  lastSuccessAt: "2026-01-01T02:10:00Z"
+                  overdueAt: null
+                  failed: false
+                  overdue: false
+                  lastRun:
+                    {id: 4711, group: cron, job: backup, dueAt: "2026-01-02T02:00:00Z", manual: false,
+                     result: failed, detail: null, hostname: cron-0, term: 7, exitCode: 3, hasOutput: true,
+                     startedAt: "2026-01-02T02:00:00.010Z", endedAt: "2026-01-02T02:00:01.510Z", millis: 1500}
+    RunPage:
+      description: One page of runs.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/RunPage"}
+          examples:
+            one:
+              value:
+                runs:
+                  - {id: 4711, group: cron, job: backup, dueAt: "2026-01-02T02:00:00Z", manual: false,
+                     result: failed, detail: null, hostname: cron-0, term: 7, exitCode: 3, hasOutput: true,
+                     startedAt: "2026-01-02T02:00:00.010Z", endedAt: "2026-01-02T02:00:01.510Z", millis: 1500}
+                next: null
+    RunOutput:
+      description: The run and its output.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/RunOutput"}
+          examples:
+            one:
+              value:
+                run:
+                  {id: 4711, group: cron, job: backup, dueAt: "2026-01-02T02:00:00Z", manual: false,
+                   result: failed, detail: null, hostname: cron-0, term: 7, exitCode: 3, hasOutput: true,
+                   startedAt: "2026-01-02T02:00:00.010Z", endedAt: "2026-01-02T02:00:01.510Z", millis: 1500}
+                output: "pg_dump: error: No space left on device\n"
+                omittedBytes: 0
+    JobRunning:
+      description: The job already has a run that is pending or running.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    NoSuchJob:
+      description: No job has this name. For a command, the job must be in a crontab and must not be retired.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    NoSuchRun:
+      description: The group has no run with this ID, or its retention period has ended.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    NoOutput:
+      description: No tokens are configured, or the observer's PostgreSQL role may not read the table `job_outputs`.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    NoJobOperator:
+      description: >-
+        `incumbent.access.operators-file` is not set, the token does not have the operator role, or the observer has
+        read-only access to PostgreSQL.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Other:
       description: Any other error, such as HTTP 404, 414 or 417.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}

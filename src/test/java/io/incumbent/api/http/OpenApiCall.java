@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** An operation in the OpenAPI document, and one of the status codes for which it returns JSON. */
@@ -42,6 +43,17 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
                 .map(status -> new OpenApiCall(method, path, status, operation));
     }
 
+    /** Returns whether the call reads or changes jobs and runs, which {@code JobsOpenApiTest} covers. */
+    public boolean concernsJobs() {
+        return path.matches(".*/(jobs|runs)(/.*)?");
+    }
+
+    /** Returns the first example of the request body, or empty if the operation has no body. */
+    public Optional<Object> exampleBody() {
+        return Optional.ofNullable(operation.getJsonObject("requestBody"))
+                .map(definition -> examples(definition).getFirst());
+    }
+
     /** Returns the path with each parameter replaced by its example value. */
     public String examplePath() {
         var resolvedPath = path;
@@ -69,12 +81,12 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
     }
 
     /** Returns the schema of a request body or response definition. */
-    static JsonObject schema(JsonObject definition) {
+    private static JsonObject schema(JsonObject definition) {
         return definition.getJsonObject("content").getJsonObject(JSON).getJsonObject("schema");
     }
 
     /** Returns the example values of a request body or response definition. */
-    List<Object> examples(JsonObject definition) {
+    private List<Object> examples(JsonObject definition) {
         var examples = definition.getJsonObject("content").getJsonObject(JSON).getJsonObject("examples");
         assertThat(examples).as("examples of " + this).isNotEmpty();
         return examples.stream()
@@ -93,8 +105,21 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
         return queries;
     }
 
+    /** Returns the example body with each boundary value of each field, and the expected status code. */
+    public Map<JsonObject, Integer> boundaryBodies(OpenApiSchemas schemas) {
+        var bodies = new HashMap<JsonObject, Integer>();
+        if (exampleBody().orElse(null) instanceof JsonObject example) {
+            var schema = schemas.resolve(schema(operation.getJsonObject("requestBody")));
+            for (var field : schema.getJsonObject("properties")) {
+                boundaryCases((JsonObject) field.getValue())
+                        .forEach((value, code) -> bodies.put(example.copy().put(field.getKey(), value), code));
+            }
+        }
+        return bodies;
+    }
+
     /** Returns the boundary values of a schema, each with the expected status code. */
-    static Map<Object, Integer> boundaryCases(JsonObject schema) {
+    private static Map<Object, Integer> boundaryCases(JsonObject schema) {
         var limits = new HashMap<Object, Integer>();
         var maximum = schema.getLong("maximum");
         if (maximum != null) {

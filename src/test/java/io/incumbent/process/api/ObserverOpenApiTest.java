@@ -35,7 +35,9 @@ class ObserverOpenApiTest {
     private static final Map<String, String> SETTINGS = Map.of(
             "INCUMBENT_DISPATCH_AUTHENTICATION", "bearer", "INCUMBENT_DISPATCH_BEARER_TOKENS", Schemathesis.TOKEN);
 
-    private final List<OpenApiCall> calls = OpenApiCall.allOf(Endpoints.OBSERVER);
+    private final List<OpenApiCall> calls = OpenApiCall.allOf(Endpoints.OBSERVER).stream()
+            .filter(call -> !call.concernsJobs())
+            .toList();
 
     @Test
     void observerConformsToOpenApiDocument() throws Exception {

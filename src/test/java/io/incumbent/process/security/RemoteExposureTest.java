@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.Extended;
 import io.incumbent.api.http.OpenApiDocument;
+import io.incumbent.process.CrontabRows;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.stores.NeedsProcesses;
@@ -90,8 +91,8 @@ class RemoteExposureTest {
             cluster.awaitLeadership(instance);
             var calls = allCalls(plantPrivateData(cluster, instance));
 
-            assertViewerSees(instance, calls, HOST, ADDRESS, REASON, PAYLOAD);
-            assertViewerSees(observer, calls, HOST, ADDRESS, REASON);
+            assertViewerSees(instance, calls, HOST, ADDRESS, REASON, PAYLOAD, CrontabRows.OUTPUT);
+            assertViewerSees(observer, calls, HOST, ADDRESS, REASON, CrontabRows.OUTPUT);
             for (var process : List.of(instance, observer)) {
                 for (var token : List.of("", "token-that-has-expired")) {
                     assertThat(sendAll(process, calls, token)).allSatisfy(response -> assertPublic(process, response));
@@ -110,9 +111,12 @@ class RemoteExposureTest {
         PostgresServer.execute(cluster.setting("INCUMBENT_DATABASE_URL"), """
                 INSERT INTO instance_metadata (can_consent, instance, group_name, hostname, version, address)
                 VALUES (false, 'other-0a1b2c3d', '%s', 'other', '0.2.0', '%s:8081')""".formatted(GROUP, ADDRESS));
+        CrontabRows.insert(cluster);
         return Map.of(
                 "/{group}", "/" + GROUP,
                 "/{term}", "/" + cluster.leaderTerm(instance),
+                "/jobs/{name}", "/jobs/backup",
+                "/runs/{id}", "/runs/" + CrontabRows.FAILED_RUN,
                 "/signals/{id}", "/signals/" + new JsonObject(accepted.body()).getString("id"),
                 "/instances/{id}", "/instances/other-0a1b2c3d");
     }
@@ -149,7 +153,8 @@ class RemoteExposureTest {
 
     private static void assertPublic(InstanceProcess process, Response response) throws IOException {
         var managementPort = "(" + process.managementPort() + ")";
-        assertThat(response.headers() + response.body()).doesNotContain(HOST, ADDRESS, REASON, PAYLOAD, managementPort);
+        assertThat(response.headers() + response.body())
+                .doesNotContain(HOST, ADDRESS, REASON, PAYLOAD, CrontabRows.OUTPUT, managementPort);
         if (!response.body().isEmpty() && !response.headers().contains("text/html")) {
             assertThat(fields("", new ObjectMapper().readTree(response.body()))).isSubsetOf(PUBLIC_FIELDS);
         }
