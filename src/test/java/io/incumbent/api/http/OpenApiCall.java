@@ -43,11 +43,6 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
                 .map(status -> new OpenApiCall(method, path, status, operation));
     }
 
-    /** Returns whether the call reads or changes jobs and runs, which {@code JobsOpenApiTest} covers. */
-    public boolean concernsJobs() {
-        return path.matches(".*/(jobs|runs)(/.*)?");
-    }
-
     /** Returns the first example of the request body, or empty if the operation has no body. */
     public Optional<Object> exampleBody() {
         return Optional.ofNullable(operation.getJsonObject("requestBody"))
@@ -81,12 +76,12 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
     }
 
     /** Returns the schema of a request body or response definition. */
-    private static JsonObject schema(JsonObject definition) {
+    static JsonObject schema(JsonObject definition) {
         return definition.getJsonObject("content").getJsonObject(JSON).getJsonObject("schema");
     }
 
     /** Returns the example values of a request body or response definition. */
-    private List<Object> examples(JsonObject definition) {
+    List<Object> examples(JsonObject definition) {
         var examples = definition.getJsonObject("content").getJsonObject(JSON).getJsonObject("examples");
         assertThat(examples).as("examples of " + this).isNotEmpty();
         return examples.stream()
@@ -105,21 +100,8 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
         return queries;
     }
 
-    /** Returns the example body with each boundary value of each field, and the expected status code. */
-    public Map<JsonObject, Integer> boundaryBodies(OpenApiSchemas schemas) {
-        var bodies = new HashMap<JsonObject, Integer>();
-        if (exampleBody().orElse(null) instanceof JsonObject example) {
-            var schema = schemas.resolve(schema(operation.getJsonObject("requestBody")));
-            for (var field : schema.getJsonObject("properties")) {
-                boundaryCases((JsonObject) field.getValue())
-                        .forEach((value, code) -> bodies.put(example.copy().put(field.getKey(), value), code));
-            }
-        }
-        return bodies;
-    }
-
     /** Returns the boundary values of a schema, each with the expected status code. */
-    private static Map<Object, Integer> boundaryCases(JsonObject schema) {
+    static Map<Object, Integer> boundaryCases(JsonObject schema) {
         var limits = new HashMap<Object, Integer>();
         var maximum = schema.getLong("maximum");
         if (maximum != null) {

@@ -22,6 +22,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
 import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,9 +57,7 @@ class OpenApiExamplesTest {
     @Inject
     TestOperatorService operatorService;
 
-    private final List<OpenApiCall> calls = OpenApiCall.allOf(Endpoints.MAIN).stream()
-            .filter(call -> !call.concernsJobs())
-            .toList();
+    private final List<OpenApiCall> calls = OpenApiCall.allOf(Endpoints.MAIN);
     private final OpenApiSchemas schemas = new OpenApiSchemas();
 
     @Test
@@ -109,11 +108,18 @@ class OpenApiExamplesTest {
                 get(query.getKey()).statusCode(query.getValue());
                 checkedCount++;
             }
-            if (!call.operation().getJsonArray("tags").contains("Signals")) {
-                for (var body : call.boundaryBodies(schemas).entrySet()) {
-                    prepareStubs(call);
-                    send(call, Optional.of(body.getKey())).statusCode(body.getValue());
-                    checkedCount++;
+            var body = call.operation().getJsonObject("requestBody");
+            if (body != null && !call.operation().getJsonArray("tags").contains("Signals")) {
+                var example = (JsonObject) call.examples(body).getFirst();
+                var schema = schemas.resolve(OpenApiCall.schema(body));
+                for (var field : schema.getJsonObject("properties")) {
+                    for (var limit : OpenApiCall.boundaryCases((JsonObject) field.getValue())
+                            .entrySet()) {
+                        prepareStubs(call);
+                        var sent = example.copy().put(field.getKey(), limit.getKey());
+                        send(call, Optional.of(sent)).statusCode(limit.getValue());
+                        checkedCount++;
+                    }
                 }
             }
         }
