@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** An operation in the OpenAPI document, and one of the status codes for which it returns JSON. */
@@ -40,6 +41,12 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
                         .getJsonObject("content", new JsonObject())
                         .containsKey(JSON))
                 .map(status -> new OpenApiCall(method, path, status, operation));
+    }
+
+    /** Returns the first example of the request body, or empty if the operation has no body. */
+    public Optional<Object> exampleBody() {
+        return Optional.ofNullable(operation.getJsonObject("requestBody"))
+                .map(definition -> examples(definition).getFirst());
     }
 
     /** Returns the path with each parameter replaced by its example value. */

@@ -92,10 +92,7 @@ class OpenApiExamplesTest {
 
     private void assertMatchesExamples(OpenApiCall call) {
         prepareStubs(call);
-        var body = Optional.ofNullable(call.operation().getJsonObject("requestBody"))
-                .map(definition -> call.examples(definition).getFirst());
-
-        call.assertMatches(schemas, send(call, body));
+        call.assertMatches(schemas, send(call, call.exampleBody()));
     }
 
     /** A number or string at its documented limit is accepted, and one beyond the limit is rejected. */
