@@ -249,12 +249,14 @@ class CheckCommandTest {
     /** Returns the output, including standard error. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void listsJobsOfCrontabWithoutStoreSettings(@TempDir Path directory) throws Exception {
+    void listsJobsOfCrontabDespiteInvalidSettings(@TempDir Path directory) throws Exception {
         var file = Files.writeString(directory.resolve("jobs"), "# incumbent: name=backup\n@daily backup " + SECRET);
-        try (var cluster = InstanceCluster.of(Map.of())) {
-            var report = new JsonObject(run(cluster, Map.of(), 1, "check", "--json", "--crontab", file.toString()));
+        var invalid = Map.of("INCUMBENT_ELECTION_TTL", "soon");
+        try (var cluster = InstanceCluster.of(InstanceCluster.unreachableStores())) {
+            var report = new JsonObject(run(cluster, invalid, 1, "check", "--json", "--crontab", file.toString()));
 
-            assertThat(fields(report, "checks", "name", "status")).contains("crontab ok", "crontab.daemon ok");
+            assertThat(fields(report, "checks", "name", "status"))
+                    .contains("config.settings failed", "crontab ok", "crontab.daemon ok");
             assertThat(fields(report, "jobs", "name", "line")).containsExactly("backup 2");
         }
     }
