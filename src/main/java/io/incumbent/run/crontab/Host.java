@@ -2,9 +2,11 @@ package io.incumbent.run.crontab;
 
 import io.incumbent.platform.os.Account;
 import io.incumbent.platform.os.HostTimeZone;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -49,11 +51,12 @@ record Host(
         return isAbsoluteAnd(path, file -> Files.isRegularFile(file) && Files.isExecutable(file));
     }
 
+    /** Encodes the path as UTF-8, as a job receives it. Only a URI bypasses the encoding of this process's locale. */
     private static boolean isAbsoluteAnd(String path, Predicate<Path> condition) {
-        try {
-            return path.startsWith("/") && condition.test(Path.of(path));
-        } catch (InvalidPathException _) {
+        if (!path.startsWith("/") || path.contains("\0")) {
             return false;
         }
+        var escaped = HexFormat.of().withPrefix("%").formatHex(path.substring(1).getBytes(StandardCharsets.UTF_8));
+        return condition.test(Path.of(URI.create("file:///" + escaped)));
     }
 }

@@ -8,6 +8,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -112,6 +113,13 @@ class JobEnvironmentTest {
     @Test
     void runsInHomeOfFile() throws CrontabException {
         assertThat(USER.job("HOME=/usr", JOB).directory()).isEqualTo("/usr");
+    }
+
+    @Test
+    void findsHomeWithNonAsciiNameInAnyLocale(@TempDir Path directory) throws Exception {
+        Files.createDirectory(Path.of(URI.create(directory.toUri() + "gr%C3%B6%C3%9Fe")));
+
+        assertThat(USER.job("HOME=" + directory + "//größe/", JOB).directory()).endsWith("größe/");
     }
 
     @Test
