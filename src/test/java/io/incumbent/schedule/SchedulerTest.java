@@ -59,7 +59,6 @@ class SchedulerTest {
             scheduler = new Scheduler(
                     this, leadership, leadership.connections(), identity, () -> nanos, Log.of(SchedulerTest.class));
             results = new RunResults(leadership.connections(), identity, () -> 0);
-            leadership.execute("UPDATE instance_metadata SET stale_after = '1 hour'");
             hosts.add(this);
         }
 
@@ -69,6 +68,14 @@ class SchedulerTest {
                 nanos += Duration.ofHours(2).toNanos();
                 scheduler.step();
             }
+        }
+
+        /** A claim also writes the instance's heartbeat, which makes the host live. */
+        void standBy() {
+            leadership.acquireLeadership();
+            leadership.revokeTrust();
+            execute("UPDATE instance_metadata SET stale_after = '1 hour'");
+            step();
         }
 
         void lead() {
@@ -215,7 +222,7 @@ class SchedulerTest {
     void jobOfAStandbyIsMissedAndNotStartedAfterAFailover() {
         var leader = new Host("a", "backup");
         var standby = new Host("b", "backup", "renamed");
-        standby.step();
+        standby.standBy();
         leader.lead();
         makeDue("renamed", 1);
 
@@ -230,7 +237,7 @@ class SchedulerTest {
     void jobIsRetiredOnceNoLiveHostHasItAndReturnsWithoutEarlierRuns() {
         var leader = new Host("a", "backup");
         var standby = new Host("b", "backup", "report");
-        standby.step();
+        standby.standBy();
         leader.lead();
         var active = "SELECT name FROM schedules WHERE retired_at IS NULL ORDER BY name";
         assertThat(rows(active)).containsExactly("backup", "report");

@@ -1,5 +1,11 @@
 package io.incumbent.process.cuts;
 
+import static io.incumbent.process.cuts.CutSteps.CRON;
+import static io.incumbent.process.cuts.CutSteps.JOB_RUNS;
+import static io.incumbent.process.cuts.CutSteps.REQUEST_RUN;
+import static io.incumbent.process.cuts.CutSteps.AS_CRON_LEADER;
+import static io.incumbent.process.cuts.CutSteps.AS_CRON_STANDBY;
+import static io.incumbent.process.cuts.CutSteps.CRON_FAILOVER;
 import static io.incumbent.process.cuts.CutSteps.ALERT;
 import static io.incumbent.process.cuts.CutSteps.ALERTS;
 import static io.incumbent.process.cuts.CutSteps.ALLOW_RENEWALS;
@@ -160,6 +166,15 @@ enum CutScenario {
     JOB_START("SET run_started_at", NOTHING, JOB, NOTHING),
     JOB_RESULT("SET run_ended_at", NOTHING, JOB, NOTHING),
     OTHER_GROUPS_JOB_CLAIM("INTO leadership ", SURVIVOR_LEADS, victim(OTHER_GROUPS_JOB), SWITCHOVER),
+
+    CRONTAB_REGISTRATION("INTO schedule_hosts", NOTHING, CRON, JOB_RUNS),
+    CRONTAB_TAKEOVER("lost its leadership", NOTHING, CRON, JOB_RUNS),
+    CRONTAB_RECONCILIATION("SET retired_at = clock", NOTHING, CRON, JOB_RUNS),
+    CRONTAB_START("INTO job_runs AS r", AS_CRON_LEADER, REQUEST_RUN, CRON_FAILOVER),
+    CRONTAB_OUTPUT("INTO job_outputs", AS_CRON_LEADER, REQUEST_RUN, CRON_FAILOVER),
+    CRONTAB_RESULT("SET result = given.result", AS_CRON_LEADER, REQUEST_RUN, CRON_FAILOVER),
+    CRONTAB_COMMAND("SET suspended_until", AS_CRON_STANDBY, post("/jobs/job/suspend", "{\"reason\": \"x\"}"), JOB_RUNS),
+    RUN_RETENTION("DELETE FROM schedule_hosts", SHORT_HISTORY.then(AS_LEADER), NOTHING, FAILOVER),
 
     MIGRATION_LOCK("pg_try_advisory_lock\\(", EMPTY_SCHEMA, MIGRATE, NOTHING),
     MIGRATION("CREATE TABLE signals", EMPTY_SCHEMA, MIGRATE, NOTHING),

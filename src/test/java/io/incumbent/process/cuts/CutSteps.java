@@ -72,6 +72,11 @@ final class CutSteps {
     static final Action ALERT = post("/signals/alerts", body(2_000));
     static final Action JOB = job("");
     static final Action OTHER_GROUPS_JOB = job("-other");
+    static final Action CRON = (group, host) -> {
+        var crontab = group.directory().resolve(host.hostname + ".crontab");
+        Files.writeString(crontab, "# incumbent: name=job\n0 0 29 2 * head -c 20000 /dev/zero\n");
+        host.start("cron", "--http", crontab.toString());
+    };
     static final Action PULL = pull("complete", "");
 
     /** Claims as a pull worker until the only signal has been dead-lettered. */
@@ -151,6 +156,18 @@ final class CutSteps {
         group.victim.kill();
     };
 
+    static final Step REQUEST_RUN = group -> group.awaitRow("""
+            INSERT INTO job_runs (group_name, job, due_at, manual, result)
+            SELECT group_name, name, clock_timestamp(), true, 'pending' FROM schedules RETURNING id""");
+    static final Step JOB_RUNS = group -> {
+        REQUEST_RUN.run(group);
+        group.awaitRow("SELECT 1 FROM job_runs WHERE id = (SELECT max(id) FROM job_runs) AND result = 'succeeded'");
+    };
+    static final Step AS_CRON_LEADER =
+            victim(CRON).then(JOB_RUNS).then(survivor(CRON)).then(survivor(STANDS_BY));
+    static final Step AS_CRON_STANDBY =
+            survivor(CRON).then(JOB_RUNS).then(victim(CRON)).then(victim(STANDS_BY));
+
     // Outages
 
     static final Step BLOCK_RENEWALS = sql("BEGIN; SELECT 1 FROM leadership FOR UPDATE");
@@ -159,6 +176,9 @@ final class CutSteps {
     // Progress
 
     static final Step FAILOVER = survivor(LEADS);
+    static final Step CRON_FAILOVER = FAILOVER.then(
+                    group -> group.awaitRow("SELECT 1 FROM job_runs HAVING every(result NOT IN ('pending', 'running'))"))
+            .then(JOB_RUNS);
     static final Step SWITCHOVER = successor(START).then(successor(TAKES_OVER));
     static final Step DELIVERED = group -> group.awaitRow(ALL_COMPLETED);
 
