@@ -155,8 +155,10 @@ class BoundedMemoryTest {
                 "[".repeat(API_BYTES));
         for (var endpoint : Endpoints.MAIN.all()) {
             var method = endpoint.method().name();
-            var path =
-                    endpoint.path().replace("{id}", new UUID(0, 0).toString()).replace("{term}", "1");
+            var path = endpoint.path()
+                    .replace("{id}", new UUID(0, 0).toString())
+                    .replace("{term}", "1")
+                    .replace("{name}", "backup");
             var requests = bodies.stream()
                     .map(body -> request(method, path, method.equals("GET") ? "" : body))
                     .toList();
