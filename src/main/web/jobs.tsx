@@ -23,6 +23,8 @@ function describeJobState({suspension, failed, overdue, lastSuccessAt, lastRun}:
   return lastSuccessAt ? {labels: ["Healthy"], tone: "good"} : {labels: ["Scheduled"], tone: ""};
 }
 
+const searchText = (job: CronJob) => [job.name, ...describeJobState(job).labels].join(" ").toLowerCase();
+
 function Row({job, path, canManage}: {job: CronJob; path: string; canManage: boolean}) {
   const {name, schedule, nextRunAt, suspension, lastRun} = job;
   const {labels, tone, note} = describeJobState(job);
@@ -66,7 +68,7 @@ export function Jobs({path, canManage}: JobsProps) {
   const {value, error} = usePolled<{jobs: CronJob[]}>(path, 5_000);
   if (!path) return null;
 
-  const matches = value?.jobs.filter(job => job.name.toLowerCase().includes(filter.trim().toLowerCase())) ?? [];
+  const matches = value?.jobs.filter(job => searchText(job).includes(filter.trim().toLowerCase())) ?? [];
   const lastPage = Math.max(0, Math.ceil(matches.length / PAGE_SIZE) - 1);
   const page = Math.min(selectedPage, lastPage);
   const first = page * PAGE_SIZE;
@@ -78,8 +80,8 @@ export function Jobs({path, canManage}: JobsProps) {
         <h2>Jobs</h2>
         <input
           type="search"
-          aria-label="Filter jobs by name"
-          placeholder="Filter by name"
+          aria-label="Filter by name or state"
+          placeholder="Name or state"
           value={filter}
           onInput={event => {
             setFilter(event.currentTarget.value);

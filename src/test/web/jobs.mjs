@@ -16,6 +16,7 @@ const [instanceUrl, observerUrl, viewerToken, operatorToken, lastLine] = process
 
 const page = await openPage(instanceUrl);
 const jobs = page.getByRole("region", {name: "Jobs"});
+const jobFilter = jobs.getByLabel("Filter by name or state");
 const runs = page.getByRole("region", {name: "Runs"});
 const output = page.getByRole("dialog", {name: "Output of backup"});
 const rowOf = (section, name) => section.getByRole("row").filter({has: page.getByRole("button", {name, exact: true})});
@@ -31,9 +32,9 @@ async function listsFailedJobFirst() {
   assert.equal(await jobs.getByRole("button", {name: "Run now"}).count(), 0);
   await button(jobs, "Next").press("Enter");
   await expectRows(jobs, 5);
-  await jobs.getByLabel("Filter jobs by name").fill("REPORT-24");
+  await jobFilter.fill("REPORT-24");
   await expectRows(jobs, 1);
-  await jobs.getByLabel("Filter jobs by name").clear();
+  await jobFilter.clear();
 }
 
 async function pagesAndFiltersRuns() {
@@ -90,6 +91,9 @@ async function suspendsAndResumesJob() {
   await expectText(row, /^Until .*\d: <i>migration<\/i>$/);
   await expectText(page, /25 jobs, 1\sfailed, 1\ssuspended/);
   await checkLayoutAndAccessibility(page, "jobs");
+  await jobFilter.fill("suspended");
+  await expectRows(jobs, 1);
+  await jobFilter.clear();
   await confirm(button(row, "Resume"));
   await expectText(row, "Healthy");
 }
