@@ -62,7 +62,7 @@ simulate: $(BUILT) ## Replay a simulation with its trace, or run many. SCENARIO=
 	@exec scripts/run-class io.incumbent.election.simulation.Replay
 chaos-signals: $(BUILT) ## Verify that faults lose no signal. SIGNALS=10000 LEASE_STORE=redis|postgresql|switch
 	@scripts/test chaos-signals
-chaos-run: $(BUILT) ## Run work under faults. MODE=daemon|cron|sessions|outages|zones|hosts OUTAGE= POOLER= ROUNDS= SEED=
+chaos-run: $(BUILT) ## Inject faults. MODE=daemon|cron|crontab|sessions|outages|zones|hosts OUTAGE= POOLER= ROUNDS= SEED=
 	@scripts/test chaos-run
 bench: $(if $(NAME),$(BUILT)) ## Run a benchmark, such as NAME=failover. Without NAME, list the benchmarks
 	@exec scripts/bench '$(NAME)' $(BENCH_ARGUMENTS)
