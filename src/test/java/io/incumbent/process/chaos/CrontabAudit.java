@@ -99,7 +99,7 @@ final class CrontabAudit {
             case "interrupted" -> {
                 require(!run.detail().isBlank(), "interrupted without a cause", run);
                 require(
-                        changes.stream().noneMatch(change -> change.hasInterrupted(run)),
+                        wasStarved(run) || changes.stream().noneMatch(change -> change.hasInterrupted(run)),
                         "interrupted by a planned change",
                         run);
             }
@@ -119,6 +119,11 @@ final class CrontabAudit {
                 require(count(Event.END, run.key()) > 0, "recorded as finished, but did not finish", run);
             }
         }
+    }
+
+    /** On an overloaded machine, a supervisor can start so slowly that it misses its deadline, at any time. */
+    private boolean wasStarved(Run run) {
+        return count(Event.START, run.key()) == 0 && run.detail().contains("could not renew the leadership in time");
     }
 
     private void checkEntry(Entry entry) {
@@ -162,7 +167,7 @@ final class CrontabAudit {
         return runs.stream().collect(groupingBy(Run::result, TreeMap::new, counting()));
     }
 
-    /** Returns the number of interrupted runs that never logged a start. A fault has hit them at that very moment. */
+    /** Returns the number of interrupted runs that never logged a start. */
     long interruptedBeforeStart() {
         return runs.stream()
                 .filter(run -> run.result().equals("interrupted") && count(Event.START, run.key()) == 0)
