@@ -37,14 +37,19 @@ final class ProcessUsage {
     }
 
     private double averageMegabytes(String field) throws IOException {
-        long kilobytes = 0;
+        double total = 0;
         for (var process : processes) {
-            kilobytes += Files.readAllLines(Path.of("/proc/" + process.pid() + "/smaps_rollup")).stream()
-                    .filter(line -> line.startsWith(field))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
-                    .sum();
+            total += megabytes(process, field);
         }
-        return kilobytes / 1024.0 / processes.size();
+        return total / processes.size();
+    }
+
+    /** Reads a field of {@code /proc/PID/smaps_rollup}, such as {@code Pss:}. */
+    static double megabytes(ProcessHandle process, String field) throws IOException {
+        return Files.readAllLines(Path.of("/proc/" + process.pid() + "/smaps_rollup")).stream()
+                .filter(line -> line.startsWith(field))
+                .mapToDouble(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) / 1024.0)
+                .sum();
     }
 
     private long cpuNanos() {
