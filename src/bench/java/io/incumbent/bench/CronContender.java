@@ -80,7 +80,9 @@ enum CronContender {
                 yield processes.start(daemon, Map.of(), log).pid();
             }
             case SUPERCRONIC ->
-                processes.start(List.of(executable(), crontab.toString()), Map.of(), log).pid();
+                processes
+                        .start(List.of(executable(), crontab.toString()), Map.of(), log)
+                        .pid();
             case INCUMBENT -> {
                 var arguments = List.of("cron", crontab.toString());
                 var launch =

@@ -1,11 +1,11 @@
 package io.incumbent.app;
 
-import io.incumbent.run.cron.CronSetup;
 import io.incumbent.app.startup.ExitMessage;
 import io.incumbent.app.startup.Launcher;
 import io.incumbent.app.startup.StartupSettings;
 import io.incumbent.platform.os.HostTimeZone;
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.run.cron.CronSetup;
 import io.incumbent.run.cron.LoadedCrontab;
 import io.incumbent.run.crontab.CrontabException;
 import io.incumbent.run.crontab.CrontabFile;

@@ -1,11 +1,11 @@
 package io.incumbent.app;
 
-import io.incumbent.run.cron.CronWork;
 import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.wiring.SessionService;
 import io.incumbent.proxy.ProxyService;
 import io.incumbent.run.ProgramLoop;
+import io.incumbent.run.cron.CronWork;
 import io.incumbent.webhook.dispatch.DispatchService;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +14,12 @@ import java.util.concurrent.CompletionStage;
  * The work to drain before a handover. Deliveries and proxied requests finish first, in the term in which they
  * started. The program, the jobs or the attached application stop afterward, because it may be their target.
  */
-record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<ProgramLoop> program, Optional<CronWork> cron, SessionService sessions)
+record LeaderWork(
+        DispatchService dispatch,
+        ProxyService proxy,
+        Optional<ProgramLoop> program,
+        Optional<CronWork> cron,
+        SessionService sessions)
         implements TermWork {
 
     /** A program is killed at its stop timeout, so only jobs and sessions make the handover wait. */

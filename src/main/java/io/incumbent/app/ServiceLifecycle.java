@@ -1,6 +1,5 @@
 package io.incumbent.app;
 
-import io.incumbent.run.cron.CronService;
 import io.incumbent.api.connection.ServerConnections;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.postgres.LockWatch;
@@ -25,6 +24,7 @@ import io.incumbent.proxy.ProxyService;
 import io.incumbent.run.ProgramLoop;
 import io.incumbent.run.ProgramService;
 import io.incumbent.run.SystemSignals;
+import io.incumbent.run.cron.CronService;
 import io.incumbent.webhook.dispatch.DispatchService;
 import io.incumbent.webhook.intake.pipeline.IntakePipeline;
 import io.incumbent.webhook.intake.schedule.ScheduledSignalsLoop;
@@ -194,7 +194,8 @@ class ServiceLifecycle {
         adoption.start();
         // A handover waits for the successor's readiness probe only if traffic is routed by that probe.
         var readinessTimeout = routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay();
-        handover.initialize(new LeaderWork(dispatch, proxy, program, cron.map(CronService::work), sessions), readinessTimeout);
+        handover.initialize(
+                new LeaderWork(dispatch, proxy, program, cron.map(CronService::work), sessions), readinessTimeout);
         coordinator.start();
         locks.start();
         redisCheck.start();

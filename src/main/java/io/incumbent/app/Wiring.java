@@ -1,12 +1,12 @@
 package io.incumbent.app;
 
-import io.incumbent.run.cron.CronSetup;
 import io.incumbent.app.startup.ExitMessage;
 import io.incumbent.election.WorkKind;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.run.Notices;
+import io.incumbent.run.cron.CronSetup;
 import io.incumbent.run.options.ProgramOptions;
 import io.smallrye.common.annotation.Identifier;
 import jakarta.enterprise.inject.Produces;

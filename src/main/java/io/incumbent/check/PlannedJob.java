@@ -19,8 +19,10 @@ public record PlannedJob(String name, int line, String schedule, ZoneId timeZone
 
     static PlannedJob of(CronJob job, Instant now) {
         var schedule = job.schedule();
-        var runs = Stream.iterate(schedule.next(now), schedule::next).limit(RUNS).toList();
-        return new PlannedJob(job.name(), job.line(), schedule.expression(), schedule.times().zone(), runs);
+        var runs =
+                Stream.iterate(schedule.next(now), schedule::next).limit(RUNS).toList();
+        return new PlannedJob(
+                job.name(), job.line(), schedule.expression(), schedule.times().zone(), runs);
     }
 
     static String toText(List<PlannedJob> jobs) {
@@ -49,6 +51,8 @@ public record PlannedJob(String name, int line, String schedule, ZoneId timeZone
                 .put("line", line)
                 .put("schedule", schedule)
                 .put("timeZone", timeZone.getId())
-                .put("nextRuns", new JsonArray(nextRuns.stream().map(Instant::toString).toList()));
+                .put(
+                        "nextRuns",
+                        new JsonArray(nextRuns.stream().map(Instant::toString).toList()));
     }
 }

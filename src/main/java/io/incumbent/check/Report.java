@@ -69,7 +69,8 @@ public record Report(List<Setting> settings, List<Result> results, Optional<List
                 .put("status", worst.code())
                 .put("checks", checks)
                 .put("settings", values);
-        jobs.ifPresent(list -> json.put("jobs", new JsonArray(list.stream().map(PlannedJob::toJson).toList())));
+        jobs.ifPresent(list -> json.put(
+                "jobs", new JsonArray(list.stream().map(PlannedJob::toJson).toList())));
         return json;
     }
 

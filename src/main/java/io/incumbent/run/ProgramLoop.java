@@ -1,6 +1,5 @@
 package io.incumbent.run;
 
-import io.incumbent.run.supervisor.LeadershipReading;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
 import io.incumbent.election.ProgramFailover;
@@ -14,13 +13,13 @@ import io.incumbent.run.lifecycle.JobLifecycle;
 import io.incumbent.run.lifecycle.Lifecycle;
 import io.incumbent.run.lifecycle.ProgramCommand;
 import io.incumbent.run.lifecycle.ProgramEvent;
-import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import io.incumbent.run.lifecycle.ProgramLifecycle;
 import io.incumbent.run.lifecycle.ProgramPolicy;
 import io.incumbent.run.lifecycle.ProgramState;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.process.CommandLineException;
+import io.incumbent.run.supervisor.LeadershipReading;
 import io.incumbent.run.supervisor.ProgramProcess;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,15 +4,15 @@ import static io.incumbent.platform.config.SettingNames.toBaseVariable;
 import static io.incumbent.platform.config.SettingNames.toVariable;
 import static java.util.stream.Collectors.toSet;
 
-import java.io.IOException;
-import io.incumbent.run.process.ProgramEnvironment;
-import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.Utf8Environment;
 import io.incumbent.platform.config.file.ConfigOption;
+import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.UrlCredentials;
+import io.incumbent.run.process.ProgramEnvironment;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.SysPropConfigSource;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -67,7 +67,9 @@ record Firing(Leadership leadership, ScheduleTable table, TaskRunner runner, Age
     }
 
     private static boolean isStoredAs(Task task, Reading reading) {
-        return progress(task, reading).map(Progress::schedule).equals(Optional.of(task.schedule().text()));
+        return progress(task, reading)
+                .map(Progress::schedule)
+                .equals(Optional.of(task.schedule().text()));
     }
 
     private static Optional<Progress> progress(Task task, Reading reading) {
@@ -102,7 +104,8 @@ record Firing(Leadership leadership, ScheduleTable table, TaskRunner runner, Age
     private void report(String event, Task task, List<Plan.Decision> decisions) {
         if (!decisions.isEmpty()) {
             var latest = decisions.getLast();
-            var message = LogMessage.of(event).with("key", task.name() + "@" + latest.run().dueAt());
+            var message = LogMessage.of(event)
+                    .with("key", task.name() + "@" + latest.run().dueAt());
             log.warn((decisions.size() > 1 ? message.with("runs", decisions.size()) : message)
                     .append(": " + latest.cause()));
         }

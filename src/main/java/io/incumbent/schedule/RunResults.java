@@ -33,7 +33,11 @@ public record RunResults(ConnectionPool connections, InstanceIdentity identity, 
                     .with("details", column(runs, EndedRun::detail))
                     .with("exit_codes", numbers(runs, it -> it.exitCode().orElse(-1)))
                     .with("output_bytes", numbers(runs, it -> it.outputBytes().orElse(-1)))
-                    .with("delays_ms", numbers(runs, it -> Duration.ofNanos(now - it.endedAt()).toMillis()));
+                    .with(
+                            "delays_ms",
+                            numbers(
+                                    runs,
+                                    it -> Duration.ofNanos(now - it.endedAt()).toMillis()));
             return lock.then(update).execute(connection);
         });
     }

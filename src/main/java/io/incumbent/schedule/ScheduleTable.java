@@ -138,7 +138,9 @@ record ScheduleTable(InstanceIdentity identity, TaskKind kind) {
                 .with("term", term.number())
                 .with("alert_ms", MIN_ALERT_TIME)
                 .with("jobs", column(rows, Row::job))
-                .with("due_times", column(rows, row -> row.decision().run().dueAt().toString()))
+                .with(
+                        "due_times",
+                        column(rows, row -> row.decision().run().dueAt().toString()))
                 .with("results", column(rows, row -> resultOf(row.decision().verdict())))
                 .with("details", column(rows, row -> row.decision().cause()));
         Sql.RowMapper<StartedRun> mapper = row -> new StartedRun(

@@ -96,7 +96,8 @@ class SchedulerTest {
 
         @Override
         public TaskList tasks() {
-            var schedule = CronSchedule.ofStored(lastDue.atOffset(ZoneOffset.UTC).getMinute() + " * * * * UTC");
+            var schedule =
+                    CronSchedule.ofStored(lastDue.atOffset(ZoneOffset.UTC).getMinute() + " * * * * UTC");
             var catchUp = new Task.CatchUp.Latest(Duration.ofMinutes(45));
             var tasks = names.stream()
                     .map(name -> new Task(name, schedule.orElseThrow(), catchUp, true, 1, "v1", Optional.empty()))

@@ -27,7 +27,8 @@ class TimetableTest {
     }
 
     private static Task task(CatchUp catchUp, boolean exclusive) {
-        return new Task("job", CronSchedule.ofStored(HOURLY).orElseThrow(), catchUp, exclusive, 2, "v1", Optional.empty());
+        return new Task(
+                "job", CronSchedule.ofStored(HOURLY).orElseThrow(), catchUp, exclusive, 2, "v1", Optional.empty());
     }
 
     private Plan plan(Task task, Instant firedUntil, String now) {

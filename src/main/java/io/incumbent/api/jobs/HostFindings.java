@@ -26,20 +26,18 @@ record HostFindings(List<HostReport> hosts) {
     }
 
     private Optional<Finding> invalidCrontab() {
-        return hostsBy(HostReport::problem).entrySet().stream()
-                .findFirst()
-                .map(first -> {
-                    var affected = hostnames(host -> host.problem().isPresent());
-                    var source = affected.equals(first.getValue()) ? "" : "On " + NameList.of(first.getValue()) + ": ";
-                    var reason = "The crontab on %s has a problem. %s%s."
-                            .formatted(
-                                    NameList.of(affected),
-                                    source,
-                                    StringUtils.capitalize(StringUtils.stripEnd(LogText.detail(first.getKey()), ".")));
-                    return Finding.degraded(Problem.DEGRADED, "crontab problem", reason)
-                            .withAction("Correct the file, which is then reloaded. To test it, run"
-                                    + " 'incumbent check --crontab FILE' on that host.");
-                });
+        return hostsBy(HostReport::problem).entrySet().stream().findFirst().map(first -> {
+            var affected = hostnames(host -> host.problem().isPresent());
+            var source = affected.equals(first.getValue()) ? "" : "On " + NameList.of(first.getValue()) + ": ";
+            var reason = "The crontab on %s has a problem. %s%s."
+                    .formatted(
+                            NameList.of(affected),
+                            source,
+                            StringUtils.capitalize(StringUtils.stripEnd(LogText.detail(first.getKey()), ".")));
+            return Finding.degraded(Problem.DEGRADED, "crontab problem", reason)
+                    .withAction("Correct the file, which is then reloaded. To test it, run"
+                            + " 'incumbent check --crontab FILE' on that host.");
+        });
     }
 
     private Optional<Finding> missingSchedules() {

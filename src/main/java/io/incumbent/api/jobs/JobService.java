@@ -27,6 +27,7 @@ public interface JobService {
     @RegisterForReflection
     record CommandResponse(
             Job job,
+
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Run run) {}
 

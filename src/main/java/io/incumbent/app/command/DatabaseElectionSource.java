@@ -127,7 +127,8 @@ public class DatabaseElectionSource implements ElectionDatabase {
 
     @Override
     public JsonNode instances(Map<String, String> parameters) {
-        return query(() -> statusOf(group()).instances(QueryParams.of(parameters).staleAfter()));
+        return query(
+                () -> statusOf(group()).instances(QueryParams.of(parameters).staleAfter()));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.incumbent.app.startup;
 
-import io.incumbent.run.cron.CronSetup;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.os.OrphanReaper;
+import io.incumbent.run.cron.CronSetup;
 import io.incumbent.run.options.ProgramOptions;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
@@ -29,7 +29,8 @@ public class Launcher implements QuarkusApplication {
             Optional<CronSetup> crontab,
             Optional<IntSupplier> command) {}
 
-    private static volatile Request request = new Request(RunMode.SERVE, Optional.empty(), Optional.empty(), Optional.empty());
+    private static volatile Request request =
+            new Request(RunMode.SERVE, Optional.empty(), Optional.empty(), Optional.empty());
 
     /** Runs an instance or an observer until it is stopped. */
     public static void serve(RunMode mode, Optional<ProgramOptions> program, BiConsumer<Integer, Throwable> onExit) {

@@ -139,8 +139,8 @@ public final class JobFormatter {
         }
         long omitted = document.path("omittedBytes").asLong();
         if (omitted > 0) {
-            return Optional.of("only the end of the output is stored. The first %d bytes are omitted."
-                    .formatted(omitted));
+            return Optional.of(
+                    "only the end of the output is stored. The first %d bytes are omitted.".formatted(omitted));
         }
         return output.asText().isEmpty() ? Optional.of("the job printed nothing.") : Optional.empty();
     }

@@ -1,6 +1,5 @@
 package io.incumbent.election.session;
 
-import io.incumbent.platform.logging.Log;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.StopLimit;
 import io.incumbent.election.Term;
@@ -18,6 +17,7 @@ import io.incumbent.election.restart.RuntimeDirectory;
 import io.incumbent.election.session.SessionMachine.Held;
 import io.incumbent.election.store.SerialExecutor;
 import io.incumbent.election.store.Threads;
+import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;

@@ -24,8 +24,8 @@ public final class EnvironmentCheck {
                     + "|\\w+_PORT_\\d+_(TCP|UDP|SCTP)_(PROTO|PORT|ADDR)=.*");
 
     /** The variables that {@code incumbent run} passes to its program, which may in turn start Incumbent. */
-    private static final Set<String> SET_BY_RUN_COMMAND =
-            Set.of("INCUMBENT_TERM", "INCUMBENT_GROUP", "INCUMBENT_INSTANCE", "INCUMBENT_JOB", "INCUMBENT_SCHEDULED_TIME");
+    private static final Set<String> SET_BY_RUN_COMMAND = Set.of(
+            "INCUMBENT_TERM", "INCUMBENT_GROUP", "INCUMBENT_INSTANCE", "INCUMBENT_JOB", "INCUMBENT_SCHEDULED_TIME");
 
     /** The Helm chart sets this only so that Kubernetes can insert the pod's address into other values. */
     private static final String POD_IP = "INCUMBENT_POD_IP";

@@ -79,7 +79,11 @@ public final class LogText {
      * A carriage return becomes a line break, so that it hides nothing. Other unprintable characters become U+FFFD.
      */
     public static String printableLines(String text) {
-        var lines = ESCAPE_SEQUENCE.matcher(text).replaceAll("").replace("\r\n", "\n").replace('\r', '\n');
+        var lines = ESCAPE_SEQUENCE
+                .matcher(text)
+                .replaceAll("")
+                .replace("\r\n", "\n")
+                .replace('\r', '\n');
         return UNPRINTABLE_IN_LINES.matcher(lines).replaceAll("\uFFFD");
     }
 

@@ -75,7 +75,11 @@ public record Account(String name, int uid, int gid, List<Integer> groups, Strin
         var groups = arena.allocate(ValueLayout.JAVA_INT, MAX_GROUPS);
         var count = arena.allocateFrom(ValueLayout.JAVA_INT, MAX_GROUPS);
         int found = Libc.GETGROUPLIST.require(
-                "list the groups of " + name, arena.allocateFrom(name).address(), gid, groups.address(), count.address());
+                "list the groups of " + name,
+                arena.allocateFrom(name).address(),
+                gid,
+                groups.address(),
+                count.address());
         return Arrays.stream(groups.asSlice(0, (long) found * Integer.BYTES).toArray(ValueLayout.JAVA_INT))
                 .boxed()
                 .toList();

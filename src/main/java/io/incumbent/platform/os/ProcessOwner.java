@@ -25,7 +25,8 @@ public final class ProcessOwner {
      * @return the sender's result, or false if this process may not switch to that user
      */
     public static boolean sendAsOwner(long pid, BooleanSupplier sender) {
-        var setresuid = Account.Calls.ofThisMachine().map(Account.Calls::setresuid).orElse(null);
+        var setresuid =
+                Account.Calls.ofThisMachine().map(Account.Calls::setresuid).orElse(null);
         var owner = realUserOf(pid).filter(user -> user != 0);
         long self = Integer.toUnsignedLong(Account.currentUid());
         if (setresuid == null || owner.isEmpty()) {

@@ -147,9 +147,10 @@ final class ActiveRun {
         if (verdict.result() == Result.SUCCEEDED) {
             LOG.info(message);
         } else {
-            LOG.warn(verdict.exitCode().isPresent() && verdict.detail().isEmpty()
-                    ? message.with("exitCode", exitCode)
-                    : message.append(": " + verdict.detail()));
+            LOG.warn(
+                    verdict.exitCode().isPresent() && verdict.detail().isEmpty()
+                            ? message.with("exitCode", exitCode)
+                            : message.append(": " + verdict.detail()));
         }
         return new EndedRun(
                 run,

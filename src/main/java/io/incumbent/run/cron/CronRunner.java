@@ -68,7 +68,9 @@ final class CronRunner implements TaskRunner {
                 state.crontab().digest(),
                 state.crontab().hostZone().map(ZoneId::getId),
                 state.conflict().or(state::error),
-                gate.waitedFor().filter(time -> time.compareTo(stopTimeout) >= 0).isPresent());
+                gate.waitedFor()
+                        .filter(time -> time.compareTo(stopTimeout) >= 0)
+                        .isPresent());
     }
 
     private void index(Crontab crontab) {

@@ -37,7 +37,11 @@ public final class CronWork implements TermWork {
         }
         boolean wasWaiting = gate.waitedFor().isPresent();
         var busy = gate.awaitQuiet();
-        var names = running.jobs().stream().map(CronJob::name).sorted().limit(MAX_LOGGED_JOBS).toList();
+        var names = running.jobs().stream()
+                .map(CronJob::name)
+                .sorted()
+                .limit(MAX_LOGGED_JOBS)
+                .toList();
         if (!wasWaiting && !names.isEmpty()) {
             LOG.info(LogMessage.of("the handover waits until no job is running. To stop the jobs, run"
                             + " 'incumbent step-down --force', or send a second SIGTERM during a shutdown.")

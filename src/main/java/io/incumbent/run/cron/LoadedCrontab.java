@@ -89,7 +89,8 @@ public final class LoadedCrontab {
             var text = file.read();
             previousText = Optional.of(text);
             // An invalid file is parsed again, because its error may be a missing user or directory.
-            if (!previousText.equals(previous) || (text.equals(loadedText) && before.error().isEmpty())) {
+            if (!previousText.equals(previous)
+                    || (text.equals(loadedText) && before.error().isEmpty())) {
                 return before;
             }
             var crontab = file.parse(text);

@@ -61,7 +61,8 @@ final class ResultWriter {
     synchronized void flush(Duration timeout) throws InterruptedException {
         var deadline = Deadline.after(timeout, ticker.nanos());
         while (!queue.isEmpty() && !deadline.hasPassed(ticker.nanos())) {
-            TimeUnit.NANOSECONDS.timedWait(this, deadline.remaining(ticker.nanos()).toNanos());
+            TimeUnit.NANOSECONDS.timedWait(
+                    this, deadline.remaining(ticker.nanos()).toNanos());
         }
     }
 

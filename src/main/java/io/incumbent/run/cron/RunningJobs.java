@@ -84,7 +84,8 @@ final class RunningJobs {
         var trust = LeadershipReading.of(leadership, /* hasProcesses= */ !current.isEmpty())
                 .trust();
         long now = ticker.nanos();
-        var wait = trust.map(policy::timeUntilSigterm).filter(Duration::isPositive).orElse(MAX_WAIT);
+        var wait =
+                trust.map(policy::timeUntilSigterm).filter(Duration::isPositive).orElse(MAX_WAIT);
         for (var run : current) {
             var next = run.supervise(trust, now).map(deadline -> deadline.remaining(now));
             wait = ComparableUtils.min(wait, next.orElse(MAX_WAIT));
@@ -130,7 +131,8 @@ final class RunningJobs {
     private Optional<Trust> startableTrust(Term term) {
         return LeadershipReading.of(leadership, /* hasProcesses= */ true)
                 .trust()
-                .filter(it -> it.term().equals(term) && policy.timeUntilSigterm(it).isPositive());
+                .filter(it ->
+                        it.term().equals(term) && policy.timeUntilSigterm(it).isPositive());
     }
 
     void giveBack(StartedRun run) {
@@ -149,7 +151,8 @@ final class RunningJobs {
         try {
             results.accept(run.collect(this::describeOutage));
         } catch (InterruptedException | RuntimeException e) {
-            Loops.halt("the processes of the job %s may still be running: %s".formatted(run.job().name(), e));
+            Loops.halt("the processes of the job %s may still be running: %s"
+                    .formatted(run.job().name(), e));
         }
         runs.remove(run);
         gate.leave();

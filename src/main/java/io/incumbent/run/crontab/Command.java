@@ -52,7 +52,8 @@ record Command(String text, String input) {
             }
         }
         // Cron completes the last line, unless it is empty or has only backslashes.
-        boolean isComplete = input.substring(input.lastIndexOf("\n") + 1).chars().allMatch(c -> c == '\\');
+        boolean isComplete =
+                input.substring(input.lastIndexOf("\n") + 1).chars().allMatch(c -> c == '\\');
         return isComplete ? input.toString() : input + "\n";
     }
 

@@ -55,7 +55,8 @@ record CronDaemon(Path root) {
         DIRECTORIES.forEach(directory -> candidates.addAll(list(root.resolve(directory))));
         for (var path : List.of(file.toAbsolutePath().normalize(), realPathOf(file))) {
             if (path.startsWith(root.resolve(SPOOL))
-                    || DIRECTORIES.stream().anyMatch(directory -> root.resolve(directory).equals(path.getParent()))) {
+                    || DIRECTORIES.stream()
+                            .anyMatch(directory -> root.resolve(directory).equals(path.getParent()))) {
                 candidates.add(path);
             }
         }
@@ -77,7 +78,8 @@ record CronDaemon(Path root) {
     private boolean sees(Path process, Path location, Object key) {
         var view = process.resolve("root").resolve(root.relativize(location));
         try {
-            return key.equals(Files.readAttributes(view, BasicFileAttributes.class).fileKey());
+            return key.equals(
+                    Files.readAttributes(view, BasicFileAttributes.class).fileKey());
         } catch (NoSuchFileException _) {
             return false;
         } catch (IOException _) {
@@ -99,7 +101,8 @@ record CronDaemon(Path root) {
     /** Returns the device and inode, which all links to a file have in common. */
     private static Optional<Object> keyOf(Path file) {
         try {
-            return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+            return Optional.ofNullable(
+                    Files.readAttributes(file, BasicFileAttributes.class).fileKey());
         } catch (IOException _) {
             return Optional.empty();
         }

@@ -63,7 +63,9 @@ final class CrontabParser {
     /** A user's crontab that was copied from the spool directory must not gain privileges unnoticed. */
     private void warnAboutOwner() {
         try {
-            if (host.isRoot() && !file.system() && !Files.getAttribute(file.path(), "unix:uid").equals(0)) {
+            if (host.isRoot()
+                    && !file.system()
+                    && !Files.getAttribute(file.path(), "unix:uid").equals(0)) {
                 problems.warnAboutFile("belongs to another user, but its jobs run as root. Run Incumbent as that"
                         + " user, or make root the owner.");
             }
@@ -127,7 +129,8 @@ final class CrontabParser {
                 annotation.timeout(),
                 annotation.deadlineOrDefault(),
                 annotation.storesOutput(),
-                Digest.of(line.user().orElse(""), command.text(), command.input(), environment.digest()).hex()));
+                Digest.of(line.user().orElse(""), command.text(), command.input(), environment.digest())
+                        .hex()));
     }
 
     private ZoneId hostZone(int number) throws CrontabException {

@@ -57,7 +57,8 @@ final class ProgramName {
 
     private static List<String> withoutPrefix(List<String> words) {
         return words.stream()
-                .dropWhile(word -> KEYWORDS.contains(word) || ASSIGNMENT.matcher(word).lookingAt())
+                .dropWhile(word ->
+                        KEYWORDS.contains(word) || ASSIGNMENT.matcher(word).lookingAt())
                 .toList();
     }
 
@@ -99,7 +100,11 @@ final class ProgramName {
         if (path.startsWith("-") || path.contains("=") || path.contains(":") || name.contains("$")) {
             return Optional.empty();
         }
-        var stem = EXTENSION.matcher(name).replaceFirst("").toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9._]+", "-");
+        var stem = EXTENSION
+                .matcher(name)
+                .replaceFirst("")
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^a-z0-9._]+", "-");
         var trimmed = stem.substring(0, Math.min(stem.length(), MAX_LENGTH)).replaceAll("^[-._]+|[-._]+$", "");
         return Optional.of(trimmed).filter(text -> !text.isEmpty());
     }

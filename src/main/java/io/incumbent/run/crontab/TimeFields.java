@@ -84,7 +84,9 @@ final class TimeFields {
 
     /** Does not quote the field, which is the start of the command if the line has too few fields. */
     private static LineException invalid(CronField field) {
-        var names = field.names().isEmpty() ? "" : " or names such as " + field.names().get(1);
+        var names = field.names().isEmpty()
+                ? ""
+                : " or names such as " + field.names().get(1);
         return new LineException(
                 "the %s is invalid. Specify *, values from %d to %d%s, ascending ranges, steps, or a list of these."
                         .formatted(field.name(), field.min(), field.max(), names));

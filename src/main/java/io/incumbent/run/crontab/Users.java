@@ -50,8 +50,8 @@ final class Users {
             throw new LineException("cannot look up the groups of the job's user. Check the host's name service.");
         }
         if (account.uid() != host.uid() && !host.isRoot()) {
-            throw new LineException("only root can run a job as another user. Run Incumbent as root or as the user"
-                    + " of this job.");
+            throw new LineException(
+                    "only root can run a job as another user. Run Incumbent as root or as the user" + " of this job.");
         }
         return account;
     }

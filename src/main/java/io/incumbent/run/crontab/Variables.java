@@ -108,7 +108,8 @@ final class Variables {
     Snapshot snapshot() {
         if (snapshot.isEmpty()) {
             var parts = values.entrySet().stream().flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()));
-            snapshot = Optional.of(new Snapshot(Map.copyOf(values), Digest.of(parts.toList()).hex()));
+            snapshot = Optional.of(
+                    new Snapshot(Map.copyOf(values), Digest.of(parts.toList()).hex()));
         }
         return snapshot.orElseThrow();
     }

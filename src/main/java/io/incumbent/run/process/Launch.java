@@ -3,7 +3,6 @@ package io.incumbent.run.process;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 
-import java.util.Optional;
 import io.incumbent.platform.os.Account;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.SignalState;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Everything that is needed to start the program. The strings hold raw bytes, one per character, because Java would
@@ -61,7 +61,15 @@ public record Launch(
         variables.forEach((name, value) -> environment.add(name + "=" + value));
         var files = InheritedFiles.all();
         var inherited = InheritedState.capture();
-        return new Launch(file, directory, Optional.empty(), command, environment, files, inherited.openFileLimit(), inherited.signals());
+        return new Launch(
+                file,
+                directory,
+                Optional.empty(),
+                command,
+                environment,
+                files,
+                inherited.openFileLimit(),
+                inherited.signals());
     }
 
     public void write(DataOutputStream out) throws IOException {

@@ -19,8 +19,7 @@ final class Leftovers {
     private static final Set<String> IDLE_HELPERS =
             Set.of("gpg-agent", "dirmngr", "keyboxd", "scdaemon", "ssh-agent", "dbus-daemon", "dbus-launch");
 
-    private final List<ProcessHandle> processes =
-            Children.descendants().toList();
+    private final List<ProcessHandle> processes = Children.descendants().toList();
     private final List<String> names = new ArrayList<>(); // Of the first MAX_REPORTED_PROCESSES processes only.
 
     Leftovers() {

@@ -1,8 +1,5 @@
 package io.incumbent.run.supervisor;
 
-import io.incumbent.run.protocol.KillMode;
-import java.io.OutputStream;
-import java.io.InputStream;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.Processes;
@@ -11,12 +8,15 @@ import io.incumbent.run.process.Launch;
 import io.incumbent.run.process.PortableLayout;
 import io.incumbent.run.process.StandardInput;
 import io.incumbent.run.protocol.Event.Message;
+import io.incumbent.run.protocol.KillMode;
 import io.incumbent.run.protocol.Supervision;
 import io.quarkus.runtime.ImageMode;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -190,9 +190,7 @@ public final class Supervisor {
                 threads.submit("list the remaining processes", () -> report(new Leftovers()));
             case Command.KillLeftovers _ -> killLeftovers();
             case Command.KillAll _ -> killAll();
-            case Command.ReportSurvivors _ ->
-                threads.warn(
-                        ProcessTree.describeSurvivors(Children.descendants()));
+            case Command.ReportSurvivors _ -> threads.warn(ProcessTree.describeSurvivors(Children.descendants()));
         }
     }
 

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  */
 public record RunPosition(Instant dueAt, long id, long term, String group) {
 
-    private static final Pattern CURSOR = Pattern.compile(
-            "(?<due>\\d{1,17})-(?:(?<id>\\d{1,18})|t(?<term>\\d{1,18})-(?<group>\\p{Graph}{1,200}))");
+    private static final Pattern CURSOR =
+            Pattern.compile("(?<due>\\d{1,17})-(?:(?<id>\\d{1,18})|t(?<term>\\d{1,18})-(?<group>\\p{Graph}{1,200}))");
 
     public static RunPosition of(Run run) {
         return new RunPosition(

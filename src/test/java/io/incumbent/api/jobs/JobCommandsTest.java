@@ -111,7 +111,9 @@ class JobCommandsTest {
         var job = database.command(JobAction.SUSPEND, "backup", "{\"reason\":\"r\",\"forSeconds\":86400}")
                 .job();
 
-        var until = Optional.ofNullable(job.suspension()).map(StoredJob.Suspension::until).orElseThrow();
+        var until = Optional.ofNullable(job.suspension())
+                .map(StoredJob.Suspension::until)
+                .orElseThrow();
         assertThat(until).isAfter(Instant.now().plus(Duration.ofHours(23)));
         assertThat(job.nextRunAt()).isBetween(until, until.plus(Duration.ofHours(1)));
     }

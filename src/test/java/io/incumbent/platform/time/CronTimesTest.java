@@ -61,7 +61,9 @@ class CronTimesTest {
                         .isEqualTo(expected.higher(start));
                 assertThat(times.occurrencesUpTo(start).limit(3).toList())
                         .as("%s up to %s", expression, start)
-                        .isEqualTo(expected.headSet(start, true).descendingSet().stream().limit(3).toList());
+                        .isEqualTo(expected.headSet(start, true).descendingSet().stream()
+                                .limit(3)
+                                .toList());
             }
         }
     }

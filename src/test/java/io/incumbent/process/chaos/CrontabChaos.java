@@ -177,7 +177,10 @@ final class CrontabChaos implements AutoCloseable {
         Faults.during(
                 () -> {
                     begin.run();
-                    await("a failover").until(() -> findLeader().filter(it -> it.term() > leader.term()).isPresent());
+                    await("a failover")
+                            .until(() -> findLeader()
+                                    .filter(it -> it.term() > leader.term())
+                                    .isPresent());
                 },
                 ttls(random.nextDouble(0.2)),
                 end);
@@ -194,7 +197,8 @@ final class CrontabChaos implements AutoCloseable {
     private Leader awaitLeader() {
         return await("a leader and registered standbys")
                 .failFast(() -> hosts.forEach(host -> assertThat(host.process().isAlive())
-                        .as(() -> host.instanceName() + " is running:\n" + host.process().logTail(30))
+                        .as(() -> host.instanceName() + " is running:\n"
+                                + host.process().logTail(30))
                         .isTrue()))
                 .until(() -> findLeader().filter(_ -> areAllRegistered()), Optional::isPresent)
                 .orElseThrow();
@@ -232,7 +236,8 @@ final class CrontabChaos implements AutoCloseable {
                 "SELECT DISTINCT 'started' FROM job_runs WHERE due_at > '%s' AND term IS NOT NULL".formatted(until),
                 "started");
         var leader = awaitLeader();
-        var standbys = hosts.stream().filter(host -> !host.equals(leader.host())).toList();
+        var standbys =
+                hosts.stream().filter(host -> !host.equals(leader.host())).toList();
         standbys.forEach(host -> host.process().stop());
         standbys.forEach(host -> host.process().awaitExit());
         var change = new PlannedChange(leader.term(), Instant.now());
@@ -252,7 +257,8 @@ final class CrontabChaos implements AutoCloseable {
                 database,
                 query,
                 row -> new CrontabAudit.Run(
-                        new CrontabAudit.Key(row.getString(1), row.getTimestamp(2).toInstant()),
+                        new CrontabAudit.Key(
+                                row.getString(1), row.getTimestamp(2).toInstant()),
                         row.getString(3),
                         requireNonNullElse(row.getString(4), ""),
                         row.getLong(5),

@@ -176,8 +176,8 @@ final class CutSteps {
     // Progress
 
     static final Step FAILOVER = survivor(LEADS);
-    static final Step CRON_FAILOVER = FAILOVER.then(
-                    group -> group.awaitRow("SELECT 1 FROM job_runs HAVING every(result NOT IN ('pending', 'running'))"))
+    static final Step CRON_FAILOVER = FAILOVER.then(group ->
+                    group.awaitRow("SELECT 1 FROM job_runs HAVING every(result NOT IN ('pending', 'running'))"))
             .then(JOB_RUNS);
     static final Step SWITCHOVER = successor(START).then(successor(TAKES_OVER));
     static final Step DELIVERED = group -> group.awaitRow(ALL_COMPLETED);

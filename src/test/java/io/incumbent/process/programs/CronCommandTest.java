@@ -80,7 +80,8 @@ class CronCommandTest {
 
     private static String output(InstanceCluster cluster, String job) {
         return String.join(
-                "", cluster.rows("SELECT convert_from(output, 'UTF8') FROM job_outputs WHERE job = '%s'".formatted(job)));
+                "",
+                cluster.rows("SELECT convert_from(output, 'UTF8') FROM job_outputs WHERE job = '%s'".formatted(job)));
     }
 
     @Test
@@ -177,7 +178,8 @@ class CronCommandTest {
 
             request(cluster, "victim");
             cluster.awaitRows(RUNS, "bystander running", "victim interrupted");
-            long orphan = Long.parseLong(Files.readString(directory.resolve("orphan")).strip());
+            long orphan =
+                    Long.parseLong(Files.readString(directory.resolve("orphan")).strip());
             assertThat(ProcessHandle.of(orphan)).isEmpty();
 
             Files.createFile(directory.resolve("done"));

@@ -52,7 +52,8 @@ class CronDaemonTest {
         var link = Files.createSymbolicLink(inside.resolveSibling("link"), target);
 
         assertThat(conflict(target).orElseThrow()).contains(link.toString());
-        assertThat(conflict(Files.createSymbolicLink(root.resolve("soft"), inside))).isPresent();
+        assertThat(conflict(Files.createSymbolicLink(root.resolve("soft"), inside)))
+                .isPresent();
         assertThat(conflict(Files.createLink(root.resolve("hard"), inside))).isPresent();
         assertThat(conflict(Files.copy(inside, root.resolve("copy")))).isEmpty();
         assertThat(conflict(root.resolve("etc/cron.d/missing"))).isEmpty();

@@ -35,7 +35,8 @@ class CrontabFileTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void rejectsOtherThanRegularFile() throws Exception {
         var fifo = directory.resolve("fifo");
-        assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor())
+                .isZero();
 
         assertRejected(fifo, "not a regular file");
         assertRejected(Path.of("/dev/zero"), "not a regular file");

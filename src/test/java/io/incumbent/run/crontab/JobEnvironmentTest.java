@@ -181,7 +181,9 @@ class JobEnvironmentTest {
     @Test
     void limitsVariables() throws CrontabException {
         var large = "A=" + "x".repeat(Variables.MAX_BYTES - 3);
-        var many = IntStream.range(0, Variables.MAX_COUNT).mapToObj(i -> "V" + i + "=").collect(joining("\n"));
+        var many = IntStream.range(0, Variables.MAX_COUNT)
+                .mapToObj(i -> "V" + i + "=")
+                .collect(joining("\n"));
 
         assertThat(USER.job(large, large, JOB).variables()).hasSize(1);
         assertThat(USER.job(many, many, JOB).variables()).hasSize(1000);

@@ -52,11 +52,38 @@ class JobIdentityTest {
 
     @Test
     void derivesValidNameFromAnyCommand() {
-        var pieces = List.of("a", "é", " ", " ", "'", "\"", "\\", "`", "$(", "${", ")", "}", ">", ";", "-", ".", "/",
-                "=", "sh -c ", "env ", "flock ", "-w ", "python ", "x".repeat(200));
+        var pieces = List.of(
+                "a",
+                "é",
+                " ",
+                " ",
+                "'",
+                "\"",
+                "\\",
+                "`",
+                "$(",
+                "${",
+                ")",
+                "}",
+                ">",
+                ";",
+                "-",
+                ".",
+                "/",
+                "=",
+                "sh -c ",
+                "env ",
+                "flock ",
+                "-w ",
+                "python ",
+                "x".repeat(200));
         var random = new Random(1);
         for (int i = 0; i < 5000; i++) {
-            var command = String.join("", random.ints(1 + i % 12, 0, pieces.size()).mapToObj(pieces::get).toList());
+            var command = String.join(
+                    "",
+                    random.ints(1 + i % 12, 0, pieces.size())
+                            .mapToObj(pieces::get)
+                            .toList());
 
             assertThat(ProgramName.of(command) + "-k3f9a2").as(command).matches(ConfigRules::isValidName);
         }
@@ -99,7 +126,8 @@ class JobIdentityTest {
                 .parse("# Comment", "B = '2'", "A=1", "", "@daily b", "~  2 * * * a");
 
         assertThat(there.digest()).isEqualTo(here.digest());
-        assertThat(there.jobs().getLast().definition()).isEqualTo(here.jobs().getFirst().definition());
+        assertThat(there.jobs().getLast().definition())
+                .isEqualTo(here.jobs().getFirst().definition());
     }
 
     @ParameterizedTest
@@ -121,7 +149,10 @@ class JobIdentityTest {
         var after = SYSTEM.parse(text.replace(from, to));
 
         assertThat(after.digest()).isNotEqualTo(before.digest());
-        assertThat(after.jobs().getFirst().definition().equals(before.jobs().getFirst().definition()))
+        assertThat(after.jobs()
+                        .getFirst()
+                        .definition()
+                        .equals(before.jobs().getFirst().definition()))
                 .isNotEqualTo(changesDefinition);
     }
 }

@@ -38,14 +38,20 @@ class JobSyntaxTest {
 
     @Test
     void spreadsRandomRangesByLineAlone() throws CrontabException {
-        var lines = IntStream.range(0, 500).mapToObj(i -> "10~14 ~ ~ * * job" + i).toArray(String[]::new);
+        var lines =
+                IntStream.range(0, 500).mapToObj(i -> "10~14 ~ ~ * * job" + i).toArray(String[]::new);
         var jobs = USER.parse(lines).jobs();
 
-        assertThat(jobs.stream().flatMapToInt(job -> job.schedule().times().minutes().stream()).distinct())
+        assertThat(jobs.stream()
+                        .flatMapToInt(job -> job.schedule().times().minutes().stream())
+                        .distinct())
                 .containsExactlyInAnyOrder(10, 11, 12, 13, 14);
-        assertThat(jobs.stream().flatMapToInt(job -> job.schedule().times().daysOfMonth().stream()).max())
+        assertThat(jobs.stream()
+                        .flatMapToInt(job -> job.schedule().times().daysOfMonth().stream())
+                        .max())
                 .hasValue(28);
-        assertThat(USER.job("A=b", lines[7].replace(" ", "\t")).schedule()).isEqualTo(jobs.get(7).schedule());
+        assertThat(USER.job("A=b", lines[7].replace(" ", "\t")).schedule())
+                .isEqualTo(jobs.get(7).schedule());
     }
 
     /** The expected values are those of Debian's cron. A slash stands for a newline. */
@@ -167,7 +173,9 @@ class JobSyntaxTest {
         var lines = String.join("\n", Collections.nCopies(CrontabParser.MAX_JOBS, "@daily a"));
 
         assertThat(USER.names(lines)).hasSize(1000).doesNotHaveDuplicates();
-        assertThat(USER.error(lines, "@daily b", "@daily c")).contains("line 1001", "1,000 jobs").hasLineCount(1);
+        assertThat(USER.error(lines, "@daily b", "@daily c"))
+                .contains("line 1001", "1,000 jobs")
+                .hasLineCount(1);
     }
 
     @Test

@@ -170,7 +170,9 @@ class JobRecordTest {
         for (var age : List.of(ofHours(5), ofHours(5), Duration.ZERO)) {
             invocation(Optional.empty(), age).monitoring().recordMiss();
         }
-        Awaitility.await().atMost(Duration.ofSeconds(50)).until(() -> instance.rows(runs).size() >= 2);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(50))
+                .until(() -> instance.rows(runs).size() >= 2);
         assertThat(instance.rows(runs)).containsExactly("missed", "missed");
 
         instance.acquireLeadership();

@@ -78,7 +78,8 @@ class ScheduledSignals implements TaskRunner {
                     Math.clamp(BatchQueue.MAX_BATCH_BYTES / signal.body().bytes().length, 1, signals.batchSize());
             entries.put(name, new Entry(Schedule.of(name, config, batchSize), signal, meters.skippedRuns(name)));
         });
-        var digest = HexFormat.of().formatHex(Sha256.of(entries.keySet().toString().getBytes(UTF_8)));
+        var digest =
+                HexFormat.of().formatHex(Sha256.of(entries.keySet().toString().getBytes(UTF_8)));
         this.tasks = new TaskList(
                 entries.values().stream().map(Entry::task).toList(),
                 digest,
@@ -130,8 +131,10 @@ class ScheduledSignals implements TaskRunner {
                 .with("group_name", identity.group())
                 .with("source", entry(task.name()).signal().source())
                 .with("name", task.name())
-                .queryFirst(connection, row -> "an earlier run has not finished (signal %s is %s)"
-                        .formatted(row.getString("id"), row.getString("status")));
+                .queryFirst(
+                        connection,
+                        row -> "an earlier run has not finished (signal %s is %s)"
+                                .formatted(row.getString("id"), row.getString("status")));
     }
 
     @Override

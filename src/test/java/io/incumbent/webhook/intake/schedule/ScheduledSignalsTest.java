@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.platform.logging.Log;
-import io.incumbent.schedule.Scheduler;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogCapture;
+import io.incumbent.schedule.Scheduler;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.parse.SignalRequests;
@@ -43,7 +43,8 @@ class ScheduledSignalsTest {
     private static final Map<String, String> EVERY_MINUTE = Map.of("cron", "* * * * *", "missed", "all");
 
     /** Fires only on leap days, so that no occurrence becomes due while a test runs. */
-    private static final Map<String, String> ALLOW = Map.of("cron", "0 0 29 2 *", "missed", "all", "concurrency", "allow");
+    private static final Map<String, String> ALLOW =
+            Map.of("cron", "0 0 29 2 *", "missed", "all", "concurrency", "allow");
 
     private static final Map<String, String> FORBID =
             Map.of("cron", "0 0 29 2 *", "missed", "all", "concurrency", "forbid");
@@ -176,7 +177,11 @@ class ScheduledSignalsTest {
             assertThat(log.lines())
                     .containsExactly(("WARN scheduled run skipped key=%s runs=%d: an earlier run has not finished"
                                     + " (signal %s is %s)")
-                            .formatted(leapDaysAfter2016().getLast(), leapDaysAfter2016().size(), signal, status));
+                            .formatted(
+                                    leapDaysAfter2016().getLast(),
+                                    leapDaysAfter2016().size(),
+                                    signal,
+                                    status));
             assertThat(skippedRuns()).isEqualTo(leapDaysAfter2016().size());
         }
     }
