@@ -1,3 +1,8 @@
+-- Finds the runs of "incumbent run --once" that did not succeed. It comes first, because a claim locks this table and
+-- then waits for fenced transactions, which use the schedules. The opposite order could deadlock.
+CREATE INDEX leadership_history_unsuccessful ON leadership_history (group_name, gained_at, term)
+ WHERE run_started_at IS NOT NULL AND run_exit_code IS DISTINCT FROM 0;
+
 -- The jobs of "incumbent cron" share the table of the schedules. Version 0.1.0 ignores the new columns and tables.
 ALTER TABLE schedules
     ADD COLUMN kind text NOT NULL DEFAULT 'signal',
@@ -105,6 +110,8 @@ COMMENT ON COLUMN job_outputs.group_name IS 'The election group.';
 COMMENT ON COLUMN job_outputs.job IS 'The name of the job.';
 COMMENT ON COLUMN job_outputs.succeeded IS 'Whether the run succeeded. Successful runs never displace the output of the others.';
 COMMENT ON COLUMN job_outputs.output IS 'The last 65,536 bytes of standard output and standard error.';
+
+COMMENT ON COLUMN leadership_orders.instance IS 'The instance that a transfer, cordon or uncordon names, or the job that job-run, job-suspend or job-resume names.';
 
 -- A read-only role that monitors jobs, such as the observer's, keeps seeing all of them. It gets no access to output.
 DO $$

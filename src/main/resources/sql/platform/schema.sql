@@ -76,6 +76,13 @@ WITH expected (tab, columns, privileges) AS (VALUES
            'is_leader', 'last_heartbeat_at', 'margin', 'may_take_over', 'name', 'seconds_since_heartbeat', 'stale',
            'stale_after', 'started_at', 'ttl', 'version'],
      ARRAY['SELECT']),
+    ('job_outputs',
+     ARRAY['group_name', 'job', 'output', 'run', 'succeeded'],
+     ARRAY['SELECT', 'INSERT', 'DELETE']),
+    ('job_runs',
+     ARRAY['detail', 'due_at', 'ended_at', 'exit_code', 'group_name', 'hostname', 'id', 'instance', 'job', 'manual',
+           'output_bytes', 'result', 'started_at', 'term'],
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('leadership',
      ARRAY['bid', 'elected_at', 'expires_at', 'group_name', 'hostname', 'instance', 'paused_by', 'promotion_seen_at',
            'promotion_timeline', 'promotion_wait', 'redis_witness', 'released_at', 'renewed_at', 'reservation',
@@ -103,9 +110,13 @@ WITH expected (tab, columns, privileges) AS (VALUES
            'ordered_by', 'reason', 'refused', 'replay_completed_range', 'replay_name', 'replay_range',
            'signal_count', 'signal_filter', 'signal_source', 'stand_back', 'term'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
+    ('schedule_hosts',
+     ARRAY['digest', 'group_name', 'instance', 'kind', 'names', 'problem', 'waiting', 'zone'],
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('schedules',
-     ARRAY['expression', 'fired_until', 'group_name', 'name'],
-     ARRAY['SELECT', 'INSERT', 'UPDATE']),
+     ARRAY['alert_until', 'definition', 'expression', 'failed_at', 'fired_until', 'group_name', 'kind', 'loaded_at',
+           'name', 'retired_at', 'succeeded_at', 'suspended_reason', 'suspended_until', 'timeout'],
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('schema_compatibility',
      ARRAY['version', 'works_with_from'],
      ARRAY['SELECT']),
@@ -126,12 +137,15 @@ expected_column (tab, name) AS (SELECT tab, unnest(columns) FROM expected),
 expected_index (name) AS (SELECT unnest(
     ARRAY['database_identity_pk', 'deliveries_due_again', 'deliveries_due_first', 'deliveries_due_of_source',
           'deliveries_in_order', 'deliveries_in_trouble', 'deliveries_one_in_flight', 'deliveries_pk',
-          'delivery_pauses_pk', 'instance_metadata_group', 'instance_metadata_pk', 'leadership_gap_cause',
-          'leadership_gap_instance', 'leadership_gap_pk', 'leadership_history_began', 'leadership_history_instance',
-          'leadership_history_open', 'leadership_history_pk', 'leadership_history_reason', 'leadership_jobs_pk',
-          'leadership_lease_pk', 'leadership_orders_pk', 'leadership_orders_term', 'leadership_pk', 'schedules_pk',
-          'schema_compatibility_pk', 'signal_requests_age', 'signal_requests_body', 'signal_requests_duplicates',
-          'signal_requests_pk', 'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
+          'delivery_pauses_pk', 'instance_metadata_group', 'instance_metadata_pk', 'job_outputs_job',
+          'job_outputs_pk', 'job_runs_due', 'job_runs_once', 'job_runs_open', 'job_runs_pk', 'job_runs_unusual',
+          'leadership_gap_cause', 'leadership_gap_instance', 'leadership_gap_pk', 'leadership_history_began',
+          'leadership_history_instance', 'leadership_history_open', 'leadership_history_pk',
+          'leadership_history_reason', 'leadership_history_unsuccessful', 'leadership_jobs_pk',
+          'leadership_lease_pk', 'leadership_orders_pk', 'leadership_orders_term', 'leadership_pk',
+          'schedule_hosts_pk', 'schedules_pk', 'schema_compatibility_pk', 'signal_requests_age',
+          'signal_requests_body', 'signal_requests_duplicates', 'signal_requests_pk', 'signals_key_once',
+          'signals_pk', 'work_failures_name', 'work_failures_pk']))
 SELECT kind, string_agg(part, ', ') AS parts FROM (
     SELECT 1 AS kind, tab || '.' || name AS part FROM expected_column
      WHERE NOT EXISTS (SELECT FROM pg_attribute
@@ -184,9 +198,9 @@ SELECT coalesce(quote_ident(r.rolname), 'PUBLIC') AS role_name,
        aclexplode(l.acl) a LEFT JOIN pg_roles r ON r.oid = a.grantee
  WHERE c.oid IN (SELECT to_regclass(unnest(ARRAY[
        'database_identity', 'deliveries', 'delivery_pauses', 'incumbent_schema_history', 'instance_failures',
-       'instance_metadata', 'instances', 'leadership', 'leadership_gap', 'leadership_history', 'leadership_jobs',
-       'leadership_lease', 'leadership_orders', 'schedules', 'schema_compatibility', 'signal_requests', 'signals',
-       'work_failures'])))
+       'instance_metadata', 'instances', 'job_outputs', 'job_runs', 'leadership', 'leadership_gap',
+       'leadership_history', 'leadership_jobs', 'leadership_lease', 'leadership_orders', 'schedule_hosts',
+       'schedules', 'schema_compatibility', 'signal_requests', 'signals', 'work_failures'])))
    AND a.privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false
