@@ -13,6 +13,7 @@ ALTER TABLE schedules
     ADD COLUMN succeeded_at timestamptz,
     ADD COLUMN failed_at timestamptz,
     ADD COLUMN alert_until timestamptz,
+    ADD COLUMN suspended_at timestamptz,
     ADD COLUMN suspended_until timestamptz,
     ADD COLUMN suspended_reason text;
 
@@ -28,7 +29,8 @@ COMMENT ON COLUMN schedules.retired_at IS 'Since when no live host has the job. 
 COMMENT ON COLUMN schedules.succeeded_at IS 'When a run last ended with exit code 0.';
 COMMENT ON COLUMN schedules.failed_at IS 'When a run last failed, timed out, was interrupted or was missed. The job has failed unless it has succeeded since.';
 COMMENT ON COLUMN schedules.alert_until IS 'The job counts as failed until this time, so that a missed or interrupted run alerts even if the next run succeeds right away.';
-COMMENT ON COLUMN schedules.suspended_until IS 'Scheduled times before this one are skipped. It is infinity for a suspension without a duration, and the time of the command after a resume.';
+COMMENT ON COLUMN schedules.suspended_at IS 'When the latest suspension began.';
+COMMENT ON COLUMN schedules.suspended_until IS 'Scheduled times from suspended_at until this one are skipped. It is infinity for a suspension without a duration, and the time of the command after a resume.';
 COMMENT ON COLUMN schedules.suspended_reason IS 'The reason that the operator gave for the latest suspension.';
 
 CREATE TABLE schedule_hosts (

@@ -115,7 +115,7 @@ WITH expected (tab, columns, privileges) AS (VALUES
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('schedules',
      ARRAY['alert_until', 'definition', 'expression', 'failed_at', 'fired_until', 'group_name', 'kind', 'loaded_at',
-           'name', 'retired_at', 'succeeded_at', 'suspended_reason', 'suspended_until', 'timeout'],
+           'name', 'retired_at', 'succeeded_at', 'suspended_at', 'suspended_reason', 'suspended_until', 'timeout'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('schema_compatibility',
      ARRAY['version', 'works_with_from'],

@@ -28,6 +28,7 @@ RETURNING id;
 WITH changed AS (
     UPDATE schedules
        SET suspended_until = coalesce(clock_timestamp() + :duration_ms::bigint * interval '1 ms', 'infinity'),
+           suspended_at = CASE WHEN suspended_until > clock_timestamp() THEN suspended_at ELSE clock_timestamp() END,
            suspended_reason = :reason
      WHERE group_name = :group_name AND name = :job AND kind = 'cron' AND retired_at IS NULL
     RETURNING name)

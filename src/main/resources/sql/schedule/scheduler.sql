@@ -1,20 +1,25 @@
 -- The statements of the scheduler. Whoever changes the runs of a job first locks its row in schedules, in name order.
 
 -- name: register_jobs
--- A job is monitored from the moment that any host has loaded it, and has no runs from before. Only the leader changes
--- a job that is in use. Such a job is filtered out first, because ON CONFLICT would lock its row.
+-- A job has no runs from before any host loaded it, which can be long ago after an outage. Neither has it any for a
+-- time at which a leader has started other jobs, because those may include this one under an earlier name. Only the
+-- leader changes a job that is in use. Such a job is filtered out first, because ON CONFLICT would lock its row.
 INSERT INTO schedules AS s (group_name, name, kind, expression, definition, timeout, fired_until, loaded_at)
 SELECT :group_name, name, 'cron', expression, definition, nullif(timeout_ms, 0) * interval '1 ms',
-       statement_timestamp(), statement_timestamp()
-  FROM unnest(:names::text[], :expressions::text[], :definitions::text[], :timeouts::bigint[])
-       AS given (name, expression, definition, timeout_ms)
+       greatest(loaded.at, (SELECT max(due_at) FROM job_runs
+                             WHERE group_name = :group_name AND started_at IS NOT NULL AND NOT manual
+                               AND due_at BETWEEN loaded.at AND statement_timestamp())),
+       loaded.at
+  FROM unnest(:names::text[], :expressions::text[], :definitions::text[], :timeouts::bigint[], :ages_ms::bigint[])
+       AS given (name, expression, definition, timeout_ms, age_ms),
+       LATERAL (SELECT statement_timestamp() - age_ms * interval '1 ms' AS at) loaded
  WHERE name COLLATE "C" NOT IN (SELECT name FROM schedules
                                  WHERE group_name = :group_name AND kind = 'cron' AND retired_at IS NULL)
  ORDER BY name COLLATE "C"
     ON CONFLICT (group_name, name) DO UPDATE
    SET kind = 'cron', expression = excluded.expression, definition = excluded.definition, timeout = excluded.timeout,
-       fired_until = excluded.fired_until, loaded_at = excluded.loaded_at, retired_at = NULL, failed_at = NULL,
-       alert_until = NULL
+       fired_until = greatest(s.fired_until, excluded.fired_until), loaded_at = excluded.loaded_at, retired_at = NULL,
+       failed_at = NULL, alert_until = NULL
  WHERE s.retired_at IS NOT NULL OR s.kind <> 'cron';
 
 -- name: register_host
@@ -90,6 +95,7 @@ SELECT job, due_at, manual FROM job_runs
 
 -- name: select_progress
 SELECT name, expression, fired_until, coalesce(definition, '') AS definition,
+       coalesce(suspended_at, 'epoch') AS suspended_at,
        least(coalesce(suspended_until, 'epoch'), '9999-01-01') AS suspended_until, suspended_reason
   FROM schedules WHERE group_name = :group_name AND name = ANY (:names::text[]);
 

@@ -5,6 +5,7 @@ import io.incumbent.app.startup.Launcher;
 import io.incumbent.app.startup.StartupSettings;
 import io.incumbent.platform.os.HostTimeZone;
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.run.ProgramSignals;
 import io.incumbent.run.cron.CronSetup;
 import io.incumbent.run.cron.LoadedCrontab;
 import io.incumbent.run.crontab.CrontabException;
@@ -26,6 +27,8 @@ final class CronCommand {
             if (!options.http()) {
                 StartupSettings.disableHttp();
             }
+            // Operators send these to reload a daemon. By default, they would end the process or dump its heap.
+            ProgramSignals.ignoreForwardedSignals();
             HostTimeZone.applyTz();
             StartupSettings.ignoreWorkingDirectory();
             Launcher.serve(new CronSetup(crontab, options.inheritEnvironment()), Main::exit);

@@ -24,6 +24,7 @@ final class Agenda {
         final long loadedAt;
 
         Instant due = Instant.EPOCH;
+        boolean isRegistered;
 
         Entry(Task task, long loadedAt) {
             this.task = task;
@@ -86,6 +87,16 @@ final class Agenda {
                 .map(due -> due.equals(Instant.EPOCH)
                         ? new Deadline(now)
                         : Deadline.after(Duration.between(databaseTime, due), databaseTimeReadAt));
+    }
+
+    /** Returns how long ago the task was loaded, or zero if it has ever been registered. */
+    Duration registrationDelay(Task task, long now) {
+        var entry = entries.get(task.name());
+        return entry == null || entry.isRegistered ? Duration.ZERO : Duration.ofNanos(now - entry.loadedAt);
+    }
+
+    void markRegistered() {
+        entries.values().forEach(entry -> entry.isRegistered = true);
     }
 
     Instant loadedAt(Task task) {

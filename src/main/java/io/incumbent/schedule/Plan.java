@@ -40,7 +40,10 @@ record Plan(Task task, List<Decision> decisions, Instant firedUntil, boolean isC
             var chosen = starts.stream()
                     .max(Comparator.comparing((Decision it) -> !it.run().manual())
                             .thenComparing(it -> it.run().dueAt()));
-            return skippingAllBut(chosen.stream().toList(), "a more recent run is also due");
+            boolean hasManualRun = starts.stream().anyMatch(it -> it.run().manual());
+            return skippingAllBut(
+                    chosen.stream().toList(),
+                    hasManualRun ? "another run of the job started instead" : "a more recent run is also due");
         }
         if (starts.size() > task.maxStarts()) {
             var last = starts.get(task.maxStarts() - 1);

@@ -15,9 +15,14 @@ record Progress(
         String schedule,
         Instant firedUntil,
         String definition,
+        Instant suspendedAt,
         Instant suspendedUntil,
         Optional<String> suspendedReason,
         List<DueRun> pending) {
 
     record DueRun(Instant dueAt, boolean manual) {}
+
+    boolean isSuspendedAt(Instant time) {
+        return !time.isBefore(suspendedAt) && time.isBefore(suspendedUntil);
+    }
 }

@@ -46,8 +46,12 @@ record ScheduleTable(InstanceIdentity identity, TaskKind kind) {
 
     record Reading(Instant now, Instant electedAt, Map<String, Progress> progress) {}
 
-    /** Any instance may call this, outside a transaction. */
-    int register(Connection connection, TaskList list) throws SQLException {
+    /**
+     * Any instance may call this, outside a transaction.
+     *
+     * @param delay how long a task has been waiting to be registered
+     */
+    int register(Connection connection, TaskList list, Function<Task, Duration> delay) throws SQLException {
         var host = REGISTER_HOST
                 .with("group_name", identity.group())
                 .with("instance", identity.instance())
@@ -57,7 +61,13 @@ record ScheduleTable(InstanceIdentity identity, TaskKind kind) {
                 .with("zone", list.zone())
                 .with("problem", list.problem())
                 .with("waiting", list.waiting());
-        return (kind == TaskKind.CRON ? host.then(withTasks(REGISTER_JOBS, list.tasks())) : host).execute(connection);
+        if (kind != TaskKind.CRON) {
+            return host.execute(connection);
+        }
+        var ages =
+                list.tasks().stream().map(delay).mapToLong(Duration::toMillis).toArray();
+        return host.then(withTasks(REGISTER_JOBS, list.tasks()).with("ages_ms", ages))
+                .execute(connection);
     }
 
     Poll poll(Connection connection) throws SQLException {
@@ -116,6 +126,7 @@ record ScheduleTable(InstanceIdentity identity, TaskKind kind) {
                 row.getString("expression"),
                 Sql.instant(row, "fired_until"),
                 row.getString("definition"),
+                Sql.instant(row, "suspended_at"),
                 Sql.instant(row, "suspended_until"),
                 Sql.optionalString(row, "suspended_reason"),
                 pending.getOrDefault(row.getString("name"), List.of()));

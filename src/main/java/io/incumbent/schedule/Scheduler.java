@@ -123,7 +123,11 @@ public final class Scheduler {
     }
 
     private void register(TaskList tasks) throws SQLException {
-        connections.withConnection(connection -> table.register(connection, tasks));
+        connections.withConnection(connection -> {
+            long now = ticker.nanos();
+            return table.register(connection, tasks, task -> agenda.registrationDelay(task, now));
+        });
+        agenda.markRegistered();
         isRegistered = true;
         reconciledCrontabs = Optional.empty();
         nextRefresh = Deadline.after(REFRESH_INTERVAL, ticker.nanos());

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
  * Decides which due runs of a task start, and which are missed or skipped. It uses no I/O and no clock.
@@ -31,16 +34,22 @@ record Timetable(Task task, Instant loadedAt, Instant electedAt, Instant now) {
         }
         var progress = stored.get();
         boolean rescheduled = !progress.schedule().equals(task.schedule().text());
-        var schedule = rescheduled ? CronSchedule.ofStored(progress.schedule()) : Optional.of(task.schedule());
-        var times = schedule.map(it -> it.latest(MAX_BACKLOG, progress.firedUntil(), now))
-                .orElse(List.of());
+        var times = dueTimes(progress, rescheduled);
 
         var due = new TreeMap<Instant, DueRun>();
+        var replaced = rescheduled ? CronSchedule.ofStored(progress.schedule()) : Optional.<CronSchedule>empty();
+        replaced.map(old -> old.latest(MAX_BACKLOG, progress.firedUntil(), now))
+                .orElse(List.of())
+                .forEach(time -> due.put(time, new DueRun(time, /* manual= */ false)));
         times.forEach(time -> due.put(time, new DueRun(time, /* manual= */ false)));
         progress.pending().forEach(run -> due.put(run.dueAt(), run));
-        var latest = due.values().stream().filter(run -> !run.manual()).reduce((_, later) -> later);
+        var current = Set.copyOf(times);
+        Predicate<DueRun> isObsolete = run -> rescheduled && !current.contains(run.dueAt());
+        var latest = due.values().stream()
+                .filter(run -> !run.manual() && !isObsolete.test(run))
+                .reduce((_, later) -> later);
         var decisions = due.values().stream()
-                .map(run -> decide(run, progress, rescheduled, /* isLatest= */ latest.equals(Optional.of(run))))
+                .map(run -> decide(run, progress, isObsolete.test(run), latest.equals(Optional.of(run))))
                 .toList();
 
         // A time in the future was written while the clock was wrong.
@@ -49,14 +58,26 @@ record Timetable(Task task, Instant loadedAt, Instant electedAt, Instant now) {
         return new Plan(task, decisions, startsOver ? now : handledUntil, /* isComplete= */ true);
     }
 
-    private Decision decide(DueRun run, Progress progress, boolean rescheduled, boolean isLatest) {
-        if (!run.manual() && run.dueAt().isBefore(progress.suspendedUntil())) {
+    /** A changed schedule of signals starts over now. That of a job applies since this instance loaded it. */
+    private List<Instant> dueTimes(Progress progress, boolean rescheduled) {
+        if (!rescheduled) {
+            return task.schedule().latest(MAX_BACKLOG, progress.firedUntil(), now);
+        }
+        boolean isJob = !task.definition().isEmpty();
+        return task.schedule()
+                .latest(MAX_BACKLOG, isJob ? ComparableUtils.max(progress.firedUntil(), loadedAt) : now, now);
+    }
+
+    private Decision decide(DueRun run, Progress progress, boolean isObsolete, boolean isLatest) {
+        boolean redefined = !progress.definition().equals(task.definition()) && !loadedAt.isBefore(run.dueAt());
+        var missed = whyMissed(run, isObsolete || redefined, isLatest);
+        // A suspension keeps an earlier run from starting late, but does not hide that it was missed.
+        boolean suspended = progress.isSuspendedAt(run.dueAt()) || (missed.isEmpty() && progress.isSuspendedAt(now));
+        if (suspended && !run.manual()) {
             var reason = progress.suspendedReason().map(" (%s)"::formatted).orElse("");
             return new Decision(run, Verdict.SKIPPED, "the job was suspended" + reason);
         }
-        boolean redefined = !progress.definition().equals(task.definition()) && !loadedAt.isBefore(run.dueAt());
-        return whyMissed(run, rescheduled || redefined, isLatest)
-                .map(cause -> new Decision(run, Verdict.MISSED, cause))
+        return missed.map(cause -> new Decision(run, Verdict.MISSED, cause))
                 .orElseGet(() -> new Decision(run, Verdict.START, ""));
     }
 

@@ -8,7 +8,9 @@ import java.util.Set;
  */
 final class IntentionalChanges {
 
-    static final Set<String> ENTRIES = Set.of();
+    static final Set<String> ENTRIES = Set.of(
+            // A run waits for its predecessor, as a job does. The value "allow" still works.
+            "incumbent.schedules.*.concurrency=allow");
 
     private IntentionalChanges() {}
 }

@@ -158,6 +158,23 @@ class SchedulerTest {
     }
 
     @Test
+    void jobThatWasLoadedDuringAnOutageStartsLateUnlessOtherJobsHaveRun() {
+        var host = new Host("a");
+        host.lead();
+
+        for (var jobs : List.of(List.of("first"), List.of("first", "renamed"))) {
+            execute("ALTER TABLE schedule_hosts RENAME TO unavailable");
+            host.names = jobs;
+            host.scheduler.step();
+            execute("ALTER TABLE unavailable RENAME TO schedule_hosts");
+            host.nanos += Duration.ofMinutes(40).toNanos();
+            host.scheduler.step();
+        }
+
+        assertThat(starts).containsExactly("first@" + lastDue);
+    }
+
+    @Test
     void missedRunAlertsEvenIfTheNextOneSucceeds() throws SQLException {
         var host = new Host("a", "backup");
         host.lead();

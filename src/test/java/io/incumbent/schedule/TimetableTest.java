@@ -17,6 +17,7 @@ class TimetableTest {
 
     private String storedSchedule = HOURLY;
     private String storedDefinition = "v1";
+    private Instant suspendedAt = Instant.EPOCH;
     private Instant suspendedUntil = Instant.EPOCH;
     private List<DueRun> pending = List.of();
     private Instant loadedAt = at("00:00:00");
@@ -32,8 +33,8 @@ class TimetableTest {
     }
 
     private Plan plan(Task task, Instant firedUntil, String now) {
-        var progress =
-                new Progress(storedSchedule, firedUntil, storedDefinition, suspendedUntil, Optional.of("bug"), pending);
+        var progress = new Progress(
+                storedSchedule, firedUntil, storedDefinition, suspendedAt, suspendedUntil, Optional.of("bug"), pending);
         return new Timetable(task, loadedAt, electedAt, at(now))
                 .plan(Optional.of(progress))
                 .limited();
@@ -118,11 +119,32 @@ class TimetableTest {
     @Test
     void changedScheduleRecordsTheOldTimesAsMissedAndStartsOver() {
         storedSchedule = "58 * * * * UTC";
+        loadedAt = at("02:00:30");
 
         var plan = plan("00:58:00", "02:01:00");
 
         assertThat(verdicts(plan)).containsExactly("01:58 MISSED");
         assertThat(plan.firedUntil()).isEqualTo(at("02:01:00"));
+    }
+
+    @Test
+    void scheduleThatAStandbyHasLoadedAppliesAfterAFailover() {
+        storedSchedule = "58 * * * * UTC";
+        loadedAt = at("01:30:00");
+        assertThat(verdicts(plan("01:58:00", "02:00:05"))).containsExactly("02:00 START");
+
+        storedSchedule = "0 * * * * Etc/UTC";
+        assertThat(verdicts(plan("01:00:00", "02:00:05"))).containsExactly("02:00 START");
+        assertThat(verdicts(plan("02:00:00", "02:00:05"))).isEmpty();
+    }
+
+    @Test
+    void suspensionDoesNotHideEarlierRuns() {
+        suspendedAt = at("03:01:00");
+        suspendedUntil = at("03:02:00");
+
+        assertThat(verdicts(plan("01:00:00", "03:01:30"))).containsExactly("02:00 MISSED", "03:00 SKIPPED");
+        assertThat(verdicts(plan("01:00:00", "03:02:30"))).containsExactly("02:00 MISSED", "03:00 START");
     }
 
     @Test

@@ -103,11 +103,11 @@ final class ActiveRun {
         var trust = leadership.filter(it -> it.term().equals(term));
         trust.ifPresent(it -> process.extendDeadline(it.until()));
         var timeout = job.timeout().map(limit -> Deadline.after(limit, startedAt));
-        if (Deadline.isDue(timeout, now)) {
-            stop(new Stop.Timeout(job.timeout().orElseThrow()), now);
-        }
         if (trust.filter(it -> policy.timeUntilSigterm(it).isPositive()).isEmpty()) {
             stop(new Stop.LostLeadership(), now);
+        }
+        if (Deadline.isDue(timeout, now)) {
+            stop(new Stop.Timeout(job.timeout().orElseThrow()), now);
         }
         if (Deadline.isDue(killAt, now) || (trust.isEmpty() && !killed)) {
             process.kill();

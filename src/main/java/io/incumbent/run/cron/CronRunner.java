@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Gives the jobs of the crontab to the scheduler, and starts the runs that it has recorded. */
 final class CronRunner implements TaskRunner {
@@ -35,7 +36,9 @@ final class CronRunner implements TaskRunner {
     private List<Task> tasks = List.of();
 
     /** The jobs that were running when the transaction began. Only this thread starts more. */
-    private List<CronJob> predecessors = List.of();
+    private Set<String> predecessors = Set.of();
+
+    private Lineage lineage = Lineage.NONE;
 
     /** The runs that the current transaction may have recorded, and that have not been started. */
     private final Deque<StartedRun> unstarted = new ArrayDeque<>();
@@ -60,6 +63,8 @@ final class CronRunner implements TaskRunner {
     public TaskList tasks() {
         var state = file.state();
         if (state != loaded) {
+            lineage = lineage.afterReload(
+                    loaded.crontab().jobs(), state.crontab().jobs(), Lineage.namesOf(running.jobs()));
             loaded = state;
             index(state.crontab());
         }
@@ -95,7 +100,7 @@ final class CronRunner implements TaskRunner {
 
     @Override
     public boolean begin(Term term) {
-        predecessors = running.jobs();
+        predecessors = Lineage.namesOf(running.jobs());
         return gate.enter();
     }
 
@@ -104,16 +109,9 @@ final class CronRunner implements TaskRunner {
         if (loaded.conflict().isPresent()) {
             return Optional.of("the cron daemon of the leader's host also runs the crontab");
         }
-        var job = job(task.name());
-        return predecessors.stream().anyMatch(other -> precedes(other, job))
+        return lineage.overlaps(task.name(), predecessors)
                 ? Optional.of("its previous run was still running")
                 : Optional.empty();
-    }
-
-    /** A job without a name is renamed when its schedule changes, so its command identifies it too. */
-    private boolean precedes(CronJob other, CronJob job) {
-        return other.name().equals(job.name())
-                || (!jobs.containsKey(other.name()) && other.command().equals(job.command()));
     }
 
     @Override

@@ -74,7 +74,7 @@ public final class CronService {
                 results::add,
                 ticker,
                 loops.create("cron-jobs", Work.NO_IO));
-        this.work = new CronWork(running, gate, results);
+        this.work = new CronWork(leadership, running, gate, results, ticker);
         var runner = new CronRunner(crontab, running, gate, spares, stopTimeout);
         this.schedulerLoop = loops.create("cron-scheduler", Work.CALLS_STORES);
         this.scheduler = new SchedulerLoop(

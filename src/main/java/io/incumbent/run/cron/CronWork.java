@@ -1,12 +1,16 @@
 package io.incumbent.run.cron;
 
+import io.incumbent.election.Leadership;
 import io.incumbent.election.StopLimit;
 import io.incumbent.election.TermWork;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.LogRateLimiter;
+import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.crontab.CronJob;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 
@@ -20,11 +24,16 @@ public final class CronWork implements TermWork {
 
     private static final int MAX_LOGGED_JOBS = 10;
 
+    private final Leadership leadership;
     private final RunningJobs running;
     private final StartGate gate;
     private final ResultWriter results;
+    private final LogRateLimiter waitLog;
+    private volatile boolean interrupted;
 
-    CronWork(RunningJobs running, StartGate gate, ResultWriter results) {
+    CronWork(Leadership leadership, RunningJobs running, StartGate gate, ResultWriter results, Ticker ticker) {
+        this.waitLog = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
+        this.leadership = leadership;
         this.running = running;
         this.gate = gate;
         this.results = results;
@@ -58,10 +67,20 @@ public final class CronWork implements TermWork {
             return Optional.empty();
         }
         var busy = gate.closeIfQuiet();
-        if (busy.isEmpty()) {
-            results.flush(FLUSH_TIMEOUT);
+        if (busy.isPresent()) {
+            return busy;
         }
-        return busy;
+        results.flush(FLUSH_TIMEOUT);
+        var state = leadership.state();
+        if (results.unrecorded() > 0 && state.term().isPresent() && state.hasStoreOutage() && !interrupted) {
+            // For as long as the leader rides through the outage, the results may still be recorded. Drain again.
+            if (waitLog.shouldLog("results")) {
+                LOG.warn("the handover waits until PostgreSQL has recorded the results of the runs");
+            }
+            gate.open();
+            return Optional.of(CompletableFuture.completedStage(true));
+        }
+        return Optional.empty();
     }
 
     @Override
@@ -71,6 +90,7 @@ public final class CronWork implements TermWork {
 
     /** Stops all runs and starts no more. This returns immediately. */
     public void interrupt() {
+        interrupted = true;
         running.interruptAll("it was stopped for a forced shutdown", /* forGood= */ true);
     }
 
@@ -80,5 +100,10 @@ public final class CronWork implements TermWork {
         var _ = gate.whenEmpty().thenRun(gone::countDown);
         gone.await();
         results.flush(FLUSH_TIMEOUT);
+        if (results.unrecorded() > 0) {
+            LOG.warn(LogMessage.of("PostgreSQL has not recorded the results of some runs, so they may appear as"
+                            + " interrupted. Their lines 'job ended' in this log have the real results.")
+                    .with("runs", results.unrecorded()));
+        }
     }
 }

@@ -66,6 +66,10 @@ final class ResultWriter {
         }
     }
 
+    synchronized int unrecorded() {
+        return queue.size();
+    }
+
     private void writeOrWait() throws InterruptedException {
         var batch = nextBatch();
         if (batch.isEmpty()) {

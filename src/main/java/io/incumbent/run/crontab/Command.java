@@ -66,7 +66,7 @@ record Command(String text, String input) {
         }
         if (input.getBytes(StandardCharsets.UTF_8).length > MAX_INPUT_BYTES) {
             throw new LineException(
-                    "the input after the first % exceeds the limit of 4,096 bytes. Redirect it from a file.");
+                    "the input after the percent sign exceeds the limit of 4,096 bytes. Redirect it from a file.");
         }
     }
 }

@@ -123,7 +123,7 @@ record CronDaemon(Path root) {
         try (var stream = Files.newDirectoryStream(directory)) {
             var entries = new ArrayList<Path>();
             stream.forEach(entries::add);
-            return entries;
+            return List.copyOf(entries);
         } catch (IOException | DirectoryIteratorException _) {
             return List.of();
         }

@@ -32,4 +32,10 @@ public record CronJob(
         Optional<Duration> timeout,
         Duration deadline,
         boolean storesOutput,
-        String definition) {}
+        String definition) {
+
+    /** Returns the name of the program or script that the command runs. */
+    public String program() {
+        return ProgramName.of(command);
+    }
+}

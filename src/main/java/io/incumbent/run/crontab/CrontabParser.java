@@ -49,6 +49,7 @@ final class CrontabParser {
         warnAboutOwner();
         // A carriage return within a line is data, as in a command that removes them from a file.
         var lines = TextFile.withoutByteOrderMark(text).split(text.contains("\n") ? "\r?\n|\r\\z" : "\r", -1);
+        names.findRepetitions(List.of(lines));
         for (int i = 0; i < lines.length; i++) {
             try {
                 parseLine(i + 1, INDENTATION.matcher(lines[i]).replaceFirst(""));
@@ -116,8 +117,12 @@ final class CrontabParser {
         if (!environment.values().containsKey("SHELL") && !Host.isProgram(host.shell())) {
             problems.hostError(number, "this host has no %s. Install a shell, or set SHELL.".formatted(host.shell()));
         }
+        if (annotation.name().isEmpty() && names.isRepeated(number)) {
+            warnings.accept("another line is identical, so the job's name depends on the other lines. Name the job,"
+                    + " as in '# incumbent: name=backup'.");
+        }
         jobs.add(new CronJob(
-                names.assign(number, annotation.name(), line, command),
+                names.assign(number, annotation.name(), line, command, environment.digest()),
                 number,
                 schedule.get(),
                 user.switchTo(),
@@ -135,7 +140,9 @@ final class CrontabParser {
 
     private ZoneId hostZone(int number) throws CrontabException {
         try {
-            return hostZone.orElseGet(host.timeZone()::resolve);
+            var zone = hostZone.orElseGet(host.timeZone()::resolve);
+            // Hosts call this zone UTC, Etc/UTC or GMT, which must not count as a difference between them.
+            return zone.normalized().equals(ZoneOffset.UTC) ? ZoneId.of("UTC") : zone;
         } catch (IllegalArgumentException _) {
             problems.hostError(
                     number,

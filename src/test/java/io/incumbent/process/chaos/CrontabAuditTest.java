@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.process.chaos.CrontabAudit.Entry;
 import io.incumbent.process.chaos.CrontabAudit.Event;
-import io.incumbent.process.chaos.CrontabAudit.Key;
 import io.incumbent.process.chaos.CrontabAudit.PlannedChange;
 import io.incumbent.process.chaos.CrontabAudit.Run;
 import io.incumbent.process.chaos.CrontabJob.Kind;
@@ -18,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class CrontabAuditTest {
 
     private static final Instant DUE = Instant.parse("2027-01-01T00:00:10Z");
-    private static final Key KEY = new Key("job", DUE);
-    private static final Key NEXT = new Key("job", DUE.plus(CrontabJob.PERIOD));
+    private static final CrontabAudit.Key KEY = new CrontabAudit.Key("job", DUE);
+    private static final CrontabAudit.Key NEXT = new CrontabAudit.Key("job", DUE.plus(CrontabJob.PERIOD));
     private static final long TERM = 7;
 
     private CrontabJob job = new CrontabJob("job", Kind.SLOW, DUE, /* hasShortDeadline= */ true);
@@ -35,7 +34,7 @@ class CrontabAuditTest {
 
     @Test
     void detectsMissingDuplicateAndUnscheduledRecords() {
-        var unscheduled = run(new Key("job", DUE.plusSeconds(1)), "missed");
+        var unscheduled = run(new CrontabAudit.Key("job", DUE.plusSeconds(1)), "missed");
 
         assertThat(audit(List.of())).containsExactly("0 records");
         assertThat(audit(List.of(run("missed"), run("missed")))).containsExactly("2 records");
@@ -114,7 +113,7 @@ class CrontabAuditTest {
         return run(KEY, result);
     }
 
-    private static Run run(Key key, String result) {
+    private static Run run(CrontabAudit.Key key, String result) {
         return new Run(key, result, "cause", TERM, Optional.empty());
     }
 

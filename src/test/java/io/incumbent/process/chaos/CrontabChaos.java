@@ -200,7 +200,7 @@ final class CrontabChaos implements AutoCloseable {
                         .as(() -> host.instanceName() + " is running:\n"
                                 + host.process().logTail(30))
                         .isTrue()))
-                .until(() -> findLeader().filter(_ -> areAllRegistered()), Optional::isPresent)
+                .until(this::findLeader, leader -> leader.isPresent() && areAllRegistered())
                 .orElseThrow();
     }
 

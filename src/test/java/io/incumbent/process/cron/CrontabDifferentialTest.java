@@ -89,7 +89,7 @@ class CrontabDifferentialTest {
             CRON_TZ=Asia/Tokyo
             MAILTO=""
               SPACED = a  b\s\s
-            QUOTED=" a 'b' c\s\s"\s
+            QUOTED=" a 'b' c  "\s
             NESTED="' a '"
             INNER=a"b"
             HASH=a # b=c%d\\\\e

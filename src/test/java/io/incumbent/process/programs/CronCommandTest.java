@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +32,7 @@ class CronCommandTest {
 
     private static RedisServer redis;
     private final PostgresServer postgres = PostgresServer.shared();
-    private final String database = InstanceCluster.migratedDatabase(postgres);
+    private String database = InstanceCluster.migratedDatabase(postgres);
 
     @TempDir
     Path directory;
@@ -167,7 +168,7 @@ class CronCommandTest {
     }
 
     @Test
-    void killedSupervisorEndsOnlyItsOwnRun() throws Exception {
+    void neitherReloadSignalsNorAKilledSupervisorAffectOtherRuns() throws Exception {
         write(
                 job("bystander", "echo waiting; until test -e done; do sleep 0.1; done"),
                 job("victim", "setsid sleep 9999 & echo $! >orphan; kill -KILL $PPID; wait"));
@@ -176,6 +177,12 @@ class CronCommandTest {
             request(cluster, "bystander");
             host.awaitLog(": waiting");
 
+            for (var signal : List.of("HUP", "USR1", "USR2")) {
+                assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(host.pid()))
+                                .start()
+                                .waitFor())
+                        .isZero();
+            }
             request(cluster, "victim");
             cluster.awaitRows(RUNS, "bystander running", "victim interrupted");
             long orphan =
@@ -184,6 +191,32 @@ class CronCommandTest {
 
             Files.createFile(directory.resolve("done"));
             cluster.awaitRows(RUNS, "bystander succeeded 0", "victim interrupted");
+        }
+    }
+
+    @Test
+    void shutdownDuringAnOutageWaitsUntilTheResultIsRecorded() throws Exception {
+        write(job("long", "echo waiting; until test -e done; do sleep 0.1; done"));
+        try (var server = PostgresServer.start()) {
+            database = InstanceCluster.migratedDatabase(server);
+            try (var cluster = InstanceCluster.of(InstanceCluster.storeEnvironment(server, database, redis))) {
+                var host = start(
+                        cluster,
+                        InstanceCluster.withOverrides(
+                                InstanceCluster.STALL_TOLERANT_TIMINGS,
+                                Map.of("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through")));
+                request(cluster, "long");
+                host.awaitLog(": waiting");
+
+                server.stop();
+                host.stop();
+                Files.createFile(directory.resolve("done"));
+                host.awaitLog("the handover waits until PostgreSQL");
+                server.startAgain();
+
+                assertThat(host.awaitExit()).isEqualTo(143);
+                assertThat(cluster.rows(RUNS)).containsExactly("long succeeded 0");
+            }
         }
     }
 

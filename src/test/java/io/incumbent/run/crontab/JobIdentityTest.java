@@ -113,10 +113,18 @@ class JobIdentityTest {
 
     @Test
     void numbersIdenticalLines() throws CrontabException {
-        var name = USER.job("@daily a").name();
+        var names = USER.names("@daily a", "# incumbent: name=b", "@daily a", "@daily a", "@daily a");
 
-        assertThat(USER.names("@daily a", "# incumbent: name=b", "@daily a", "@daily a", "@daily a"))
-                .containsExactly(name, "b", name + "-2", name + "-3");
+        var name = names.getFirst();
+        assertThat(names).containsExactly(name, "b", name + "-2", name + "-3");
+    }
+
+    @Test
+    void removedLineDoesNotPassItsNameToAnIdenticalOne() throws CrontabException {
+        var names = USER.names("DB=a", "@daily dump", "DB=b", "@daily dump", "DB=c", "@daily dump");
+
+        assertThat(USER.names("DB=b", "@daily dump", "DB=c", "@daily dump")).isEqualTo(names.subList(1, 3));
+        assertThat(USER.names("DB=c", "@daily dump")).doesNotContainAnyElementsOf(names.subList(0, 2));
     }
 
     @Test
