@@ -199,12 +199,9 @@ class CronCommandTest {
         write(job("long", "echo waiting; until test -e done; do sleep 0.1; done"));
         try (var server = PostgresServer.start()) {
             database = InstanceCluster.migratedDatabase(server);
-            try (var cluster = InstanceCluster.of(InstanceCluster.storeEnvironment(server, database, redis))) {
-                var host = start(
-                        cluster,
-                        InstanceCluster.withOverrides(
-                                InstanceCluster.STALL_TOLERANT_TIMINGS,
-                                Map.of("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through")));
+            // The long TTL keeps the leader in its term, as a ride-through would.
+            try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(server, database, redis))) {
+                var host = start(cluster, Map.of());
                 request(cluster, "long");
                 host.awaitLog(": waiting");
 
