@@ -41,6 +41,11 @@ class OnlineMigrationTest {
             long term = cluster.leaderTerm(cluster.awaitLeader());
             // Forget the migration that locks the instances' table, so that the next instance tries to apply it again.
             PostgresServer.execute(url, "DELETE FROM incumbent_schema_history WHERE version::int >= 31");
+            // The objects of later migrations would otherwise count as name conflicts.
+            PostgresServer.execute(
+                    url,
+                    "DROP TABLE job_outputs, job_runs, schedule_hosts",
+                    "DROP INDEX leadership_history_unsuccessful");
             reader.setAutoCommit(false);
             reader.createStatement().execute("SELECT FROM instance_metadata");
 
