@@ -1627,7 +1627,7 @@ paths:
       summary: List runs
       description: >-
         Returns the runs of crontab jobs, schedules and `incumbent run --once` jobs, including missed and skipped runs.
-        An instance returns the runs of its group, and an observer those of all groups.
+        An instance returns the runs of its own group. An observer returns the runs of all groups.
       operationId: runs
       security: [{token: []}]
       parameters:

@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
 /** Records the results and the output of runs. Both writes are safe to repeat, also after the term has ended. */
 public record RunResults(ConnectionPool connections, InstanceIdentity identity, Ticker ticker) {
 
-    /** The output of this many successful runs of a job is kept, and that of as many other runs. */
+    /** How many outputs are kept per job. The limit applies separately to successful and unsuccessful runs. */
     static final int KEPT_OUTPUTS = 100;
 
     private static final SqlStatement RECORD_RESULTS = SqlStatement.load(ScheduleTable.FILE, "record_results");

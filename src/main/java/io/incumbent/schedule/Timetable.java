@@ -58,7 +58,7 @@ record Timetable(Task task, Instant loadedAt, Instant electedAt, Instant now) {
         return new Plan(task, decisions, startsOver ? now : handledUntil, /* isComplete= */ true);
     }
 
-    /** A changed schedule of signals starts over now. That of a job applies since this instance loaded it. */
+    /** A job's new schedule applies from when this instance loaded it. A changed signal schedule starts now. */
     private List<Instant> dueTimes(Progress progress, boolean rescheduled) {
         if (!rescheduled) {
             return task.schedule().latest(MAX_BACKLOG, progress.firedUntil(), now);

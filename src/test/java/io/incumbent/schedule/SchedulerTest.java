@@ -41,7 +41,7 @@ class SchedulerTest {
     /** Every start of a process, on any host. */
     private final List<String> starts = new ArrayList<>();
 
-    /** An instance whose runner handles an unconfirmed commit as that of {@code incumbent cron} does. */
+    /** An instance whose runner, like {@code CronRunner}, starts a run only after the commit is confirmed. */
     private final class Host implements TaskRunner {
         final FencedTestLeadership leadership;
         final Scheduler scheduler;

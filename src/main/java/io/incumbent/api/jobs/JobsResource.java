@@ -21,7 +21,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Serves the jobs and the runs of this instance's group. An observer serves only the runs, and those of all groups. */
+/** Serves the jobs and runs of this instance's group. On an observer, it only lists runs, across all groups. */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @RunOnVirtualThread

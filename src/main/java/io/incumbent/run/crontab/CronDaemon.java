@@ -23,7 +23,7 @@ record CronDaemon(Path root) {
     private static final String SYSTEM_CRONTAB = "etc/crontab";
     private static final String SPOOL = "var/spool/cron";
 
-    /** The directories of Debian's cron, cronie and BusyBox, including those of SUSE. */
+    /** Where Debian's cron, cronie (including SUSE's build) and BusyBox look for crontabs. */
     private static final List<String> DIRECTORIES =
             List.of("etc/cron.d", "etc/crontabs", SPOOL, SPOOL + "/crontabs", SPOOL + "/tabs");
 
@@ -74,7 +74,7 @@ record CronDaemon(Path root) {
         }
     }
 
-    /** A daemon in a container has its own files. If they are inaccessible, it is assumed to have those of the host. */
+    /** A daemon in a container has its own root directory. If that is inaccessible, assume that it sees the file. */
     private boolean sees(Path process, Path location, Object key) {
         var view = process.resolve("root").resolve(root.relativize(location));
         try {

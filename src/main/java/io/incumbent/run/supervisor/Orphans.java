@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * The processes that Incumbent has adopted because their supervisor was killed. Under {@code incumbent cron}, they can
  * belong to any such supervisor, but never to one that is alive.
  *
- * @param since the start of the supervisor. Older children are excluded, such as those of a shell that started
- *     Incumbent with {@code exec}.
+ * @param since when the supervisor started. Older children are excluded, because Incumbent may have inherited them from
+ *     a shell that started it with {@code exec}.
  */
 record Orphans(Instant since) {
 

@@ -54,7 +54,7 @@ class JobSyntaxTest {
                 .isEqualTo(jobs.get(7).schedule());
     }
 
-    /** The expected values are those of Debian's cron. A slash stands for a newline. */
+    /** The expected values match Debian's cron. A slash represents a newline. */
     @ParameterizedTest
     @CsvSource(delimiter = '!', textBlock = """
             a | b > c 2>&1 # d   ! a | b > c 2>&1 # d ! ''
