@@ -149,12 +149,14 @@ final class RunningJobs {
 
     private void collect(ActiveRun run) {
         try {
-            results.accept(run.collect(this::describeOutage));
+            var ended = run.collect(this::describeOutage);
+            // Once the result is visible, an operator can request the next run, which must not be skipped.
+            runs.remove(run);
+            results.accept(ended);
         } catch (InterruptedException | RuntimeException e) {
             Loops.halt("the processes of the job %s may still be running: %s"
                     .formatted(run.job().name(), e));
         }
-        runs.remove(run);
         gate.leave();
     }
 
