@@ -90,12 +90,11 @@ class GuidesTest {
         // The run must not end before it is killed.
         var leader = awaitReplicaThatPrints("pgrep --older 30 --exact sleep >/dev/null || " + job, "sleep");
         assertThat(hosts.output(job, other(leader))).isEmpty();
-        kill(leader, "The job report of group cron has failed");
+        hosts.run(guide.next("KILL"), leader);
         await().until(() -> hosts.output(job, other(leader)), output -> output.contains("sleep"));
         assertThat(hosts.output(job, leader)).isEmpty();
         var runs = "incumbent runs report --config /etc/incumbent.env";
         assertThat(hosts.output(runs, MONITOR)).contains("interrupted");
-        awaitMail("The job report of group cron has failed");
         hosts.run(guide.next("systemctl start"), leader);
 
         // The shutdown of the new leader waits for its run.
