@@ -3,9 +3,11 @@ package io.incumbent.platform.os;
 import java.lang.foreign.Arena;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The C library functions that this package calls. All calls share one function descriptor, because integers and
@@ -59,18 +61,30 @@ enum Libc {
 
     private final String symbol = name().toLowerCase(Locale.ROOT);
 
+    /** Linking costs far more than a call. It happens on first use, because a native binary cannot do it earlier. */
+    @SuppressWarnings("ImmutableEnumChecker")
+    private volatile @Nullable MethodHandle linked;
+
     /** Calls the function, and returns its result as an {@code int}. */
-    @SuppressWarnings("restricted")
     int call(long... arguments) {
         var args = Arrays.copyOf(arguments, ARGUMENT_COUNT);
         try {
-            var handle = Linker.nativeLinker().downcallHandle(address(), Kernel.descriptor());
-            return (int) (long) handle.invokeExact(args[0], args[1], args[2], args[3], args[4], args[5]);
+            return (int) (long) handle().invokeExact(args[0], args[1], args[2], args[3], args[4], args[5]);
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @SuppressWarnings("restricted")
+    private MethodHandle handle() {
+        var handle = linked;
+        if (handle == null) {
+            handle = Linker.nativeLinker().downcallHandle(address(), Kernel.descriptor());
+            linked = handle;
+        }
+        return handle;
     }
 
     /**

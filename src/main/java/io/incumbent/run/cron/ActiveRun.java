@@ -81,6 +81,10 @@ final class ActiveRun {
     /** If this fails, the job may have started nevertheless, and {@link #collect} kills it. */
     void start(Launch launch, Trust trust) throws IOException {
         process.start(launch, trust.until());
+    }
+
+    /** Passes the job its input, and begins to read its output. Call this before {@link #collect}. */
+    void attach() {
         reader.start();
     }
 

@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ import java.util.Set;
 
 /** Gives the jobs of the crontab to the scheduler, and starts the runs that it has recorded. */
 final class CronRunner implements TaskRunner {
+
+    /** Limits how many starting jobs compete with the renewal of the leadership for the CPU. */
+    private static final int MAX_BATCH_RUNS = 250;
 
     private final LoadedCrontab file;
     private final RunningJobs running;
@@ -121,10 +125,27 @@ final class CronRunner implements TaskRunner {
 
     @Override
     public void onCommitted(Term term, List<StartedRun> runs, List<String> skipped) {
-        for (var run = unstarted.poll(); run != null; run = unstarted.poll()) {
-            running.start(job(run.job()), run, term);
+        while (!unstarted.isEmpty()) {
+            startBatch(term);
         }
         running.wake();
+    }
+
+    /**
+     * Starts as many runs as there are spare supervisors, and only then follows them. Otherwise, the work for the first
+     * jobs, and for their results, would delay the start of the last ones.
+     */
+    private void startBatch(Term term) {
+        int size = Math.clamp(spares.available(), 1, MAX_BATCH_RUNS);
+        var started = new ArrayList<ActiveRun>();
+        try {
+            for (int i = 0; i < size && !unstarted.isEmpty(); i++) {
+                var run = unstarted.remove();
+                running.start(job(run.job()), run, term).ifPresent(started::add);
+            }
+        } finally {
+            started.forEach(running::follow);
+        }
     }
 
     @Override

@@ -98,11 +98,14 @@ final class RunningJobs {
         return runs.stream().map(ActiveRun::job).toList();
     }
 
-    /** Starts a recorded run, or leaves it to the next leader if this instance may no longer start it. */
-    void start(CronJob job, StartedRun recorded, Term term) {
+    /**
+     * Starts a recorded run, or leaves it to the next leader if this instance may no longer start it. The caller must
+     * pass the returned run to {@link #follow}.
+     */
+    Optional<ActiveRun> start(CronJob job, StartedRun recorded, Term term) {
         if (!gate.enter()) {
             giveBack(recorded);
-            return;
+            return Optional.empty();
         }
         Optional<ActiveRun> started = Optional.empty();
         try {
@@ -111,21 +114,27 @@ final class RunningJobs {
             if (trust.isEmpty()) {
                 process.kill();
                 giveBack(recorded);
-                return;
+                return Optional.empty();
             }
             var run = new ActiveRun(job, recorded, term, process, policy, ticker);
             started = Optional.of(run);
             run.start(launches.describe(job, recorded, term), trust.get());
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             // OutOfMemoryError also stands for the limit on threads.
-            var cause = "it could not be started: " + LogText.detail(Causes.message(e));
-            LOG.error(LogMessage.of("job failed").with("name", job.name()).append(": " + cause));
+            var cause = reportFailedStart(job, e);
             started.ifPresentOrElse(
                     run -> run.interrupt(cause),
                     () -> results.accept(EndedRun.withoutProcess(recorded, Result.FAILED, cause, ticker.nanos())));
         } finally {
-            started.ifPresentOrElse(this::watch, gate::leave);
+            started.ifPresentOrElse(this::add, gate::leave);
         }
+        return started;
+    }
+
+    private static String reportFailedStart(CronJob job, Throwable error) {
+        var cause = "it could not be started: " + LogText.detail(Causes.message(error));
+        LOG.error(LogMessage.of("job failed").with("name", job.name()).append(": " + cause));
+        return cause;
     }
 
     private Optional<Trust> startableTrust(Term term) {
@@ -139,10 +148,19 @@ final class RunningJobs {
         results.accept(EndedRun.withoutProcess(run, Result.PENDING, "", ticker.nanos()));
     }
 
-    private void watch(ActiveRun run) {
+    private void add(ActiveRun run) {
         runs.add(run);
         if (gate.isClosed()) {
             run.interrupt(stopCause);
+        }
+    }
+
+    /** Reads the output of a started run, and records its result when it ends. */
+    void follow(ActiveRun run) {
+        try {
+            run.attach();
+        } catch (OutOfMemoryError e) {
+            run.interrupt(reportFailedStart(run.job(), e));
         }
         run.onExit(() -> Thread.startVirtualThread(() -> collect(run)));
     }

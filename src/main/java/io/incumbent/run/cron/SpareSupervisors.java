@@ -45,6 +45,10 @@ final class SpareSupervisors {
         notifyAll();
     }
 
+    synchronized int available() {
+        return spares.size();
+    }
+
     /** Returns a spare supervisor, which is not replaced, or else starts one. */
     ProgramProcess take() throws IOException {
         for (var spare = poll(); spare.isPresent(); spare = poll()) {

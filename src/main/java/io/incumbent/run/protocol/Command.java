@@ -9,6 +9,9 @@ public sealed interface Command {
     /** Makes the kernel kill the program's current process groups if the supervisor dies. */
     record ArmDeadManSwitch() implements Command {}
 
+    /** Like {@link ArmDeadManSwitch} for a program that has just started, which saves a costly search for its groups. */
+    record ArmMainGroup(int pid) implements Command {}
+
     /** Sends an OS signal to the main process. */
     record SignalProcess(int pid, int number) implements Command {}
 

@@ -176,6 +176,8 @@ public final class Supervisor {
             case Command.Spawn(var deadline) -> threads.spawn(() -> spawnAndReap(deadline));
             case Command.ArmDeadManSwitch _ ->
                 threads.submit("arm the kill switch", () -> deadManSwitch.arm(ProcessTree.groups()));
+            case Command.ArmMainGroup(var pid) ->
+                threads.submit("arm the kill switch", () -> deadManSwitch.arm(List.of(pid)));
             case Command.SignalProcess(var pid, var number) ->
                 signal(number, () -> ProcessTree.signalChild(pid, number));
             case Command.SignalChildren(var number) -> signal(number, () -> ProcessTree.signalChildren(number));

@@ -140,7 +140,7 @@ class SupervisionTest {
 
         assertThat(apply(new Event.Spawned(PID)))
                 .containsExactly(
-                        new Command.ArmDeadManSwitch(),
+                        new Command.ArmMainGroup(PID),
                         new Command.SignalProcess(PID, SIGHUP),
                         new Command.TerminateAll());
     }
