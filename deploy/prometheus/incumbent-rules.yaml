@@ -154,11 +154,16 @@ groups:
           max by (cluster, namespace, group) (incumbent_instances_may_take_over) < 1
           or on (cluster, group)
           0 * (
-            max by (cluster, namespace, group) (last_over_time(incumbent_group_state{state="no_standby"}[2m]))
+            max by (cluster, namespace, group) (
+              last_over_time(incumbent_group_state{state=~"no_standby|degraded"}[2m])
+            )
             and on (cluster, namespace, group) (
               max_over_time(incumbent_group_standbys[1d]) > 0 or last_over_time(incumbent_standby_store_error[2m])
             )
-            unless on (cluster, namespace, group) last_over_time(incumbent_group_state{state!="no_standby"}[2m])
+            unless on (cluster, namespace, group) (
+              last_over_time(incumbent_group_state{state!~"no_standby|degraded"}[2m])
+            )
+            unless on (cluster, namespace, group) last_over_time(incumbent_group_standbys[2m]) > 0
             unless on (cluster, namespace, group) last_over_time(incumbent_job_failed{job_name=""}[2m])
           )
           or on (cluster, group)
@@ -234,8 +239,10 @@ groups:
           max by (cluster, namespace, group) (last_over_time(incumbent_group_state{state="degraded"}[2m]))
           unless on (cluster, namespace, group) incumbent_group_state{state!~"degraded|no_leader"}
           unless on (cluster, namespace, group) last_over_time(incumbent_job_failed{job_name=""}[2m])
-          unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m]) > 0
-          unless on (cluster, namespace, group) last_over_time(incumbent_job_overdue[2m]) > 0
+          unless on (cluster, namespace, group) (
+            (last_over_time(incumbent_job_failed[2m]) > 0 or last_over_time(incumbent_job_overdue[2m]) > 0)
+            unless on (cluster, namespace, group) last_over_time(incumbent_group_degraded[2m]) > 0
+          )
           unless on (cluster, namespace, group) last_over_time(incumbent_work_consecutive_failures[2m]) >= 3
           unless on (cluster, group) incumbent_leader
         for: 3m

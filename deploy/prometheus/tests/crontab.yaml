@@ -75,6 +75,12 @@ tests:
         values: 1 0x10
       - series: incumbent_job_failed{group="lost",job_name="backup"}
         values: 0x11
+      - series: incumbent_group_state{group="lost-and-failed",state="degraded"}
+        values: 1x11
+      - series: incumbent_group_standbys{group="lost-and-failed"}
+        values: 1 0x10
+      - series: incumbent_job_failed{group="lost-and-failed",job_name="backup"}
+        values: 1x11
       - series: incumbent_group_state{group="locked-out",state="paused"}
         values: 1x11
       - series: incumbent_standby_store_error{group="locked-out",store="redis",code="authentication"}
@@ -87,10 +93,14 @@ tests:
         exp_samples:
           - labels: '{alertname="IncumbentNoTakeover",group="lost"}'
             value: 1
+          - labels: '{alertname="IncumbentNoTakeover",group="lost-and-failed"}'
+            value: 1
+          - labels: '{alertname="IncumbentJobFailed",group="lost-and-failed"}'
+            value: 1
           - labels: '{alertname="IncumbentNoTakeover",group="locked-out"}'
             value: 1
 
-  - name: A degraded group fires only if none of its jobs does
+  - name: A degraded group fires unless its jobs are the only reason
     interval: 30s
     input_series:
       - series: incumbent_group_state{group="invalid-file",state="degraded"}
@@ -105,6 +115,16 @@ tests:
         values: 1x10
       - series: incumbent_job_failed{group="failed",job_name="report"}
         values: 0x10
+      - series: incumbent_group_standbys{group="failed"}
+        values: 1x10
+      - series: incumbent_group_degraded{group="failed"}
+        values: 0x10
+      - series: incumbent_group_state{group="invalid-and-failed",state="degraded"}
+        values: 1x10
+      - series: incumbent_group_degraded{group="invalid-and-failed"}
+        values: 1x10
+      - series: incumbent_job_failed{group="invalid-and-failed",job_name="backup"}
+        values: 1x10
       - series: incumbent_group_state{group="overdue",state="degraded"}
         values: 1x10
       - series: incumbent_job_overdue{group="overdue",job_name="backup"}
@@ -116,6 +136,10 @@ tests:
           - labels: '{alertname="IncumbentGroupDegraded",group="invalid-file"}'
             value: 1
           - labels: '{alertname="IncumbentJobFailed",group="failed"}'
+            value: 1
+          - labels: '{alertname="IncumbentGroupDegraded",group="invalid-and-failed"}'
+            value: 1
+          - labels: '{alertname="IncumbentJobFailed",group="invalid-and-failed"}'
             value: 1
           - labels: '{alertname="IncumbentJobOverdue",group="overdue"}'
             value: 1

@@ -3,6 +3,7 @@ package io.incumbent.api.observer;
 import io.incumbent.api.jobs.Job;
 import io.incumbent.api.observer.GroupList.Entry;
 import io.incumbent.election.eligibility.RideThroughReport;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.JobStatus;
 import io.incumbent.platform.config.RunMode;
 import io.prometheus.client.Collector;
@@ -43,6 +44,10 @@ final class GroupMetrics extends Collector implements Collector.Describable {
                     "incumbent_group_needs_attention",
                     "1 if the group has a problem, otherwise 0",
                     group -> Optional.of(group.problems().isEmpty() ? 0 : 1)),
+            new Metric(
+                    "incumbent_group_degraded",
+                    "1 if the group is degraded for a reason that no other problem describes, otherwise 0",
+                    group -> Optional.of(group.problems().contains(Problem.DEGRADED) ? 1 : 0)),
             new Metric(
                     "incumbent_group_standbys", "Instances that can take over", group -> Optional.of(group.standbys())),
             new Metric(

@@ -74,8 +74,8 @@ public record GroupStatus(
 
         boolean replacesDegraded() {
             return switch (this) {
-                case NO_LEADER, WORK_FAILING, LEADER_WITHOUT_WORK, JOB_FAILED, JOB_OVERDUE -> true;
-                case DELIVERIES_FAILING, DEAD_LETTERS, STANDBY_STORE_ERROR, DEGRADED -> false;
+                case NO_LEADER, WORK_FAILING, LEADER_WITHOUT_WORK -> true;
+                case JOB_FAILED, JOB_OVERDUE, DELIVERIES_FAILING, DEAD_LETTERS, STANDBY_STORE_ERROR, DEGRADED -> false;
             };
         }
 

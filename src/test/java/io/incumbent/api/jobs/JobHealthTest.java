@@ -44,6 +44,15 @@ class JobHealthTest {
                 .returns(new JobHealth.Counts(2, 0, 0, 0), GroupList.Entry::jobs);
     }
 
+    @Test
+    void failedJobDoesNotHideInvalidCrontab() {
+        database.execute(
+                "UPDATE schedules SET failed_at = now() WHERE name = 'backup'",
+                "UPDATE schedule_hosts SET problem = 'line 3: bad hour'");
+
+        assertThat(group().problems()).contains(Problem.JOB_FAILED, Problem.DEGRADED);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             failed_at = now()                                                             | true  | false
