@@ -95,6 +95,9 @@ class GuidesTest {
         assertThat(hosts.output(job, leader)).isEmpty();
         var runs = "incumbent runs report --config /etc/incumbent.env";
         assertThat(hosts.output(runs, MONITOR)).contains("interrupted");
+        // The subject of a mail omits the job's name if another job's alert is grouped with it.
+        var alerts = "amtool --alertmanager.url=http://localhost:9093 alert query job_name=report";
+        await().untilAsserted(() -> assertThat(hosts.output(alerts, MONITOR)).contains("IncumbentJobFailed"));
         hosts.run(guide.next("systemctl start"), leader);
 
         // The shutdown of the new leader waits for its run.

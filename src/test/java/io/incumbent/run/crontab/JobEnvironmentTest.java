@@ -164,6 +164,14 @@ class JobEnvironmentTest {
         assertThat(crontab.hostZone()).contains(ZoneId.of("Europe/Berlin"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTC", "Etc/UTC", "GMT"})
+    void reportsEveryNameOfUtcAsOneZone(String name) throws CrontabException {
+        var crontabs = new TestCrontabs(host(Optional.of(ALICE), name, Map.of()), false);
+
+        assertThat(crontabs.parse(JOB).hostZone()).contains(ZoneId.of("UTC"));
+    }
+
     @Test
     void acceptsOffsetWithSeconds() throws CrontabException {
         assertThat(USER.job("CRON_TZ=UTC+0:00:10", "* * * * * a").schedule().next(Instant.EPOCH))
