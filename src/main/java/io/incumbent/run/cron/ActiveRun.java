@@ -144,6 +144,10 @@ final class ActiveRun {
         if (reader.getState() != Thread.State.NEW) {
             var _ = reader.join(OUTPUT_TIMEOUT);
         }
+        if (process.wasNeverStarted()) {
+            LOG.warn(message("job not started").append(": its supervisor was too late, so the run waits for a leader"));
+            return EndedRun.withoutProcess(run, Result.PENDING, "", endedAt);
+        }
         var verdict = judge(exitCode, outage);
         var message = message("job ended")
                 .with("result", verdict.result().code())

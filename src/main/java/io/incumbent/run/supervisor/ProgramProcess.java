@@ -182,6 +182,11 @@ public final class ProgramProcess {
         return supervisor.exitValue() == Supervision.EXIT_DEADLINE_EXPIRED;
     }
 
+    /** Returns whether the deadline passed before any process was created. The supervisor must have exited. */
+    public boolean wasNeverStarted() {
+        return pipes.notStarted();
+    }
+
     /** Returns whether a job's first process exited before any attempt to stop it. The supervisor must have exited. */
     public boolean hasJobFinished() {
         return pipes.jobExitCode().isPresent();

@@ -63,6 +63,7 @@ public final class Supervisor {
     private final UndeliveredSignals undelivered = new UndeliveredSignals(threads::warn);
 
     private volatile @Nullable Launch launch;
+    private volatile boolean spawned;
     private volatile boolean reportedListingFailure;
 
     private Supervisor(Supervision supervision, SupervisorPipes.Connection pipes) {
@@ -131,6 +132,10 @@ public final class Supervisor {
             killAll();
             threads.warn("the supervisor failed: " + e);
             exitCode = Supervision.EXIT_SURVIVORS; // Incumbent checks for remaining processes.
+        }
+        // The state machine never chooses this exit code while the spawn is in progress.
+        if (exitCode == Supervision.EXIT_DEADLINE_EXPIRED && !spawned) {
+            pipes.reportNotStarted();
         }
         threads.flushWarnings();
         return exitCode;
@@ -279,6 +284,7 @@ public final class Supervisor {
             post(new Event.SpawnSkipped());
             return;
         }
+        spawned = true;
         threads.submit("raise the limit on open files for the kill switch", OpenFileLimit::raise);
         post(new Event.Spawned(pid.getAsInt()));
         for (var exit = Processes.awaitChild(); exit.isPresent(); exit = Processes.awaitChild()) {

@@ -3,6 +3,7 @@ package io.incumbent.run.supervisor;
 import io.incumbent.platform.os.Descriptors;
 import io.incumbent.platform.os.Pipe;
 import io.incumbent.platform.os.SystemCallException;
+import io.incumbent.run.protocol.Supervision;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -14,18 +15,23 @@ import java.util.OptionalInt;
 
 /**
  * The pipes between Incumbent and one supervisor. The control pipe carries messages to the supervisor, and the result
- * pipe returns the exit code of a job's first process, and a second byte if its remaining processes were stopped.
+ * pipe returns the exit code of a job's first process, and a second byte if its remaining processes were stopped. If
+ * the deadline has prevented the start, it returns {@link #NOT_STARTED} instead.
  *
  * <p>Java passes only the three standard streams to a child process, and those belong to the program. The supervisor
  * therefore opens the pipes through {@code /proc}.
  */
 final class SupervisorPipes {
 
+    /** No job's exit code is reported as this value. */
+    private static final int NOT_STARTED = Supervision.EXIT_DEADLINE_EXPIRED;
+
     private final Pipe control;
     private final Pipe result;
     private final FileOutputStream messages;
     private OptionalInt jobExitCode = OptionalInt.empty();
     private boolean leftoversKilled;
+    private boolean notStarted;
     private boolean closed;
 
     /** The supervisor's ends of the pipes. */
@@ -38,6 +44,10 @@ final class SupervisorPipes {
         /** Must follow {@link #reportJobExit}. */
         void reportLeftoversKilled() {
             report(1);
+        }
+
+        void reportNotStarted() {
+            report(NOT_STARTED);
         }
 
         /** Never blocks, because at most two bytes are written to the pipe. */
@@ -118,6 +128,12 @@ final class SupervisorPipes {
         return leftoversKilled;
     }
 
+    /** Returns whether the deadline has prevented the start. The supervisor must have exited. */
+    synchronized boolean notStarted() {
+        close();
+        return notStarted;
+    }
+
     /** Reads the result and closes the pipes. The supervisor must have exited. */
     synchronized void close() {
         if (closed) {
@@ -129,7 +145,9 @@ final class SupervisorPipes {
             try (messages;
                     var in = new FileInputStream("/proc/self/fd/" + result.readEnd())) {
                 if (in.available() > 0) {
-                    jobExitCode = OptionalInt.of(in.read());
+                    int value = in.read();
+                    notStarted = value == NOT_STARTED;
+                    jobExitCode = notStarted ? OptionalInt.empty() : OptionalInt.of(value);
                     leftoversKilled = in.available() > 0;
                 }
             } catch (IOException _) {

@@ -99,7 +99,7 @@ final class CrontabAudit {
             case "interrupted" -> {
                 require(!run.detail().isBlank(), "interrupted without a cause", run);
                 require(
-                        wasStarved(run) || changes.stream().noneMatch(change -> change.hasInterrupted(run)),
+                        changes.stream().noneMatch(change -> change.hasInterrupted(run)),
                         "interrupted by a planned change",
                         run);
             }
@@ -119,11 +119,6 @@ final class CrontabAudit {
                 require(count(Event.END, run.key()) > 0, "recorded as finished, but did not finish", run);
             }
         }
-    }
-
-    /** On an overloaded machine, a supervisor can start so slowly that it misses its deadline, at any time. */
-    private boolean wasStarved(Run run) {
-        return count(Event.START, run.key()) == 0 && run.detail().contains("could not renew the leadership in time");
     }
 
     private void checkEntry(Entry entry) {

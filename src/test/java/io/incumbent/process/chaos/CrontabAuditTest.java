@@ -90,16 +90,6 @@ class CrontabAuditTest {
     }
 
     @Test
-    void acceptsExpiredDeadlineDuringPlannedChangeOnlyBeforeTheStart() {
-        changes = List.of(new PlannedChange(TERM, DUE));
-        var cause = "its host could not renew the leadership in time";
-        var runs = List.of(new Run(KEY, "interrupted", cause, TERM, Optional.empty()));
-
-        assertThat(audit(runs)).isEmpty();
-        assertThat(audit(runs, Event.START)).containsExactly("interrupted by a planned change");
-    }
-
-    @Test
     void detectsRunsThatShouldHaveStarted() {
         job = new CrontabJob("job", Kind.LONG, DUE, /* hasShortDeadline= */ false);
         var runs = List.of(run("interrupted"), run(NEXT, "skipped"));
