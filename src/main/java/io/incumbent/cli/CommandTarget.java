@@ -67,8 +67,8 @@ record CommandTarget(Invocation invocation) {
         if (isLocal && clients.getFirst().listener() instanceof Listener.Unusable unusable && isNoInstance(unusable)) {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
-                    ("no local instance was found. Specify the PostgreSQL settings with --config or"
-                                    + " INCUMBENT_DATABASE_URL, or an instance with --url. Cause: %s")
+                    ("this command needs the PostgreSQL settings. Specify them as in --config /etc/incumbent.env, or"
+                                    + " specify an instance with --url. No local instance serves HTTP: %s")
                             .formatted(unusable.reason()));
         }
         return new Action.Exit(runOverHttp(clients));

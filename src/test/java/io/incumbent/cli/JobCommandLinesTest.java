@@ -79,6 +79,14 @@ class JobCommandLinesTest {
     }
 
     @Test
+    void explainsWhyJobIsStillFailedAfterASuccess() {
+        api.respond("/jobs", """
+                {"jobs":[{"failed":true,"lastRun":{"result":"succeeded","dueAt":"2026-01-02T03:00:00Z"}}]}""");
+
+        assertThat(api.run("jobs").out()).contains("failed: a recent run was missed or interrupted");
+    }
+
+    @Test
     void logsOfJobSkipsRunsThatDidNotStart() {
         api.respond("/runs", "{\"runs\":[%s],\"next\":\"1-8\"}".formatted(MISSED))
                 .respond("/runs", "{\"runs\":[%s]}".formatted(FAILED))

@@ -76,6 +76,7 @@ class GuidesTest {
     @Test
     void cronJob() {
         install("cron-job.md", ALL);
+        hosts.run(guide.next("--crontab"), REPLICAS);
         hosts.run(guide.next("systemctl enable --now incumbent-cron"), REPLICAS);
         hosts.run(guide.next("incumbent-observe"), MONITOR);
         startMonitoring();

@@ -105,6 +105,9 @@ public final class JobFormatter {
         var problems = Stream.of("failed", "overdue")
                 .filter(problem -> job.path(problem).asBoolean())
                 .toList();
+        if (problems.equals(List.of("failed")) && hasResult(job.path("lastRun"), ResultCode.SUCCEEDED)) {
+            return "failed: a recent run was missed or interrupted";
+        }
         return problems.isEmpty() ? "ok" : String.join(", ", problems);
     }
 

@@ -86,7 +86,7 @@ final class Variables {
         return switch (name) {
             case "MAILTO", "MAILFROM" ->
                 Optional.of(name + " has no effect, because Incumbent sends no mail. Use the job alerts to learn of"
-                        + " failures, and 'incumbent runs' to read the output.");
+                        + " failures, and 'incumbent logs' to read the output.");
             case "RANDOM_DELAY" ->
                 Optional.of("RANDOM_DELAY has no effect. To spread jobs over time, use a range such as 0~30 as the"
                         + " minute.");
