@@ -20,21 +20,36 @@ public final class KillPipe {
         this.pipe = pipe;
     }
 
-    /** @throws SystemCallException if the pipe cannot be set up, for example because the process group is gone */
-    public static KillPipe open(int group) {
+    /**
+     * Opens a pipe that has no effect until it is armed.
+     *
+     * @throws SystemCallException if the pipe cannot be set up
+     */
+    public static KillPipe open() {
         var pipe = Pipe.open();
         var killPipe = new KillPipe(pipe);
         // Pipe buffers count against a per-user quota, so request the smallest one. The pipe works with any size.
         var _ = Libc.FCNTL.call(pipe.readEnd(), F_SETPIPE_SZ, 1);
+        killPipe.configure("set the signal of a pipe", F_SETSIG, Kernel.SIGKILL);
+        killPipe.configure("enable signals on a pipe", F_SETFL, O_ASYNC);
+        return killPipe;
+    }
+
+    /**
+     * Selects the process group, which the kernel signals with the credentials of the calling thread.
+     *
+     * @throws SystemCallException if that fails, for example because the group is gone. The pipe is then closed.
+     */
+    public void arm(int group) {
+        configure("set the owner of a pipe", F_SETOWN, -group);
+    }
+
+    private void configure(String purpose, int command, int value) {
         try {
-            for (int end : new int[] {pipe.readEnd(), pipe.writeEnd()}) { // Either end may be closed first.
-                Libc.FCNTL.require("set the owner of a pipe", end, F_SETOWN, -group);
-                Libc.FCNTL.require("set the signal of a pipe", end, F_SETSIG, Kernel.SIGKILL);
-                Libc.FCNTL.require("enable signals on a pipe", end, F_SETFL, O_ASYNC);
-            }
-            return killPipe;
+            Libc.FCNTL.require(purpose, pipe.readEnd(), command, value);
+            Libc.FCNTL.require(purpose, pipe.writeEnd(), command, value); // Either end may be closed first.
         } catch (SystemCallException e) {
-            killPipe.close();
+            close();
             throw e;
         }
     }

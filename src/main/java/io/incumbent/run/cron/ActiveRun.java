@@ -61,6 +61,7 @@ final class ActiveRun {
     private Optional<Deadline> killAt = Optional.empty();
 
     private boolean killed;
+    private volatile boolean supervisorWasGone;
 
     ActiveRun(CronJob job, StartedRun run, Term term, ProgramProcess process, ProgramPolicy policy, Ticker ticker) {
         this.job = job;
@@ -79,8 +80,12 @@ final class ActiveRun {
     }
 
     /** If this fails, the job may have started nevertheless, and {@link #collect} kills it. */
-    void start(Launch launch, Trust trust) throws IOException {
-        process.start(launch, trust.until());
+    void start(Launch launch, Trust trust) {
+        try {
+            process.start(launch, trust.until());
+        } catch (IOException _) {
+            supervisorWasGone = true; // It has not received the whole launch, so it cannot have started the job.
+        }
     }
 
     /** Passes the job its input, and begins to read its output. Call this before {@link #collect}. */
@@ -144,8 +149,8 @@ final class ActiveRun {
         if (reader.getState() != Thread.State.NEW) {
             var _ = reader.join(OUTPUT_TIMEOUT);
         }
-        if (process.wasNeverStarted()) {
-            LOG.warn(message("job not started").append(": its supervisor was too late, so the run waits for a leader"));
+        if (supervisorWasGone || process.wasNeverStarted()) {
+            LOG.warn(message("job not started").append(": its supervisor was late or has exited; trying again"));
             return EndedRun.withoutProcess(run, Result.PENDING, "", endedAt);
         }
         var verdict = judge(exitCode, outage);

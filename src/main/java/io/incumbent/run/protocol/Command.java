@@ -6,11 +6,8 @@ public sealed interface Command {
     /** Starts the program unless the deadline has passed, and reports the result as an {@link Event}. */
     record Spawn(long deadline) implements Command {}
 
-    /** Makes the kernel kill the program's current process groups if the supervisor dies. */
+    /** Makes the kernel kill the program's current process groups if the supervisor dies. A spawn covers the first. */
     record ArmDeadManSwitch() implements Command {}
-
-    /** Like {@link ArmDeadManSwitch} for a program that has just started, which saves a costly search for its groups. */
-    record ArmMainGroup(int pid) implements Command {}
 
     /** Sends an OS signal to the main process. */
     record SignalProcess(int pid, int number) implements Command {}

@@ -232,7 +232,6 @@ public record Supervision(Duration stopTimeout, boolean once, KillMode killMode)
 
     private static Step onSpawned(State next, Program previous, int pid) {
         var commands = new ArrayList<Command>();
-        commands.add(new Command.ArmMainGroup(pid));
         if (previous instanceof Spawning(var pendingSignals)) {
             for (int number : pendingSignals) {
                 commands.add(new Command.SignalProcess(pid, number));

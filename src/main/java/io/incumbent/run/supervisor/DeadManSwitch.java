@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Makes the kernel kill the program's process groups when the supervisor exits, even if Incumbent is killed at the same
@@ -34,6 +35,25 @@ final class DeadManSwitch {
         this.warnings = warnings;
         long maxPipes = (OpenFileLimit.current().hard() - RESERVED_DESCRIPTORS) / 2; // A pipe has two descriptors.
         this.maxGroups = Math.clamp(maxPipes, 1, MAX_GROUPS);
+    }
+
+    /**
+     * Returns an action that arms a pipe for the group of the main process, on any thread. That process is unprotected
+     * until then, so the pipe is opened in advance. If either step fails, {@link #arm} tries again and reports it.
+     */
+    static IntConsumer prepareForMainGroup() {
+        try {
+            var pipe = KillPipe.open();
+            return group -> {
+                try {
+                    pipe.arm(group);
+                } catch (SystemCallException _) {
+                    // The next renewal tries again.
+                }
+            };
+        } catch (SystemCallException _) {
+            return _ -> {};
+        }
     }
 
     /**
@@ -65,7 +85,9 @@ final class DeadManSwitch {
             return;
         }
         try {
-            pipesByGroup.put(group, KillPipe.open(group));
+            var pipe = KillPipe.open();
+            pipe.arm(group);
+            pipesByGroup.put(group, pipe);
         } catch (SystemCallException e) {
             // A group that has exited since it was listed needs no pipe.
             if (!reportedFailure && Processes.canSignalGroup(group)) {

@@ -26,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,7 @@ public final class Supervisor {
     private final SupervisorThreads threads = new SupervisorThreads(() -> post(new Message.Kill()));
     private final Alarm alarm = new Alarm();
     private final DeadManSwitch deadManSwitch = new DeadManSwitch(threads::warn);
+    private final IntConsumer armMainGroup = DeadManSwitch.prepareForMainGroup();
 
     // Only the signaler thread, which runs the tasks passed to threads.submit(), uses these two.
     private final Set<ProcessHandle> terminatedOrphans = new HashSet<>();
@@ -181,8 +183,6 @@ public final class Supervisor {
             case Command.Spawn(var deadline) -> threads.spawn(() -> spawnAndReap(deadline));
             case Command.ArmDeadManSwitch _ ->
                 threads.submit("arm the kill switch", () -> deadManSwitch.arm(ProcessTree.groups()));
-            case Command.ArmMainGroup(var pid) ->
-                threads.submit("arm the kill switch", () -> deadManSwitch.arm(List.of(pid)));
             case Command.SignalProcess(var pid, var number) ->
                 signal(number, () -> ProcessTree.signalChild(pid, number));
             case Command.SignalChildren(var number) -> signal(number, () -> ProcessTree.signalChildren(number));
@@ -275,6 +275,7 @@ public final class Supervisor {
         OptionalInt pid;
         try {
             pid = Spawn.start(program, deadline);
+            pid.ifPresent(armMainGroup); // On a busy host, another thread could take long to be scheduled.
         } catch (IOException | SystemCallException e) {
             threads.warn("cannot start " + program.file() + ": " + e.getMessage());
             post(new Event.SpawnFailed());

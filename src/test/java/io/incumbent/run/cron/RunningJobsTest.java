@@ -79,6 +79,19 @@ class RunningJobsTest {
     }
 
     @Test
+    void runIsLeftToALeaderIfItsSupervisorIsAlreadyGone() throws Exception {
+        var job = job("true");
+        var process = ProgramProcess.prepareCapturing(LONG);
+        var run = new ActiveRun(job, RUN, TERM, process, POLICY, TICKER);
+        var _ = process.killAndWait();
+
+        run.start(launches.describe(job, RUN, TERM), new Trust(TERM, LONG, Kernel.now() + LONG.toNanos()));
+        run.attach();
+
+        assertThat(run.collect(() -> "outage").result()).isEqualTo(Result.PENDING);
+    }
+
+    @Test
     void runIsLeftToALeaderIfItsDeadlinePassesBeforeItStarts(@TempDir Path directory) throws Exception {
         var job = job("touch " + directory.resolve("started"));
         var process = ProgramProcess.prepareCapturing(LONG);

@@ -139,10 +139,7 @@ class SupervisionTest {
         assertThat(apply(new Message.Terminate())).isEmpty();
 
         assertThat(apply(new Event.Spawned(PID)))
-                .containsExactly(
-                        new Command.ArmMainGroup(PID),
-                        new Command.SignalProcess(PID, SIGHUP),
-                        new Command.TerminateAll());
+                .containsExactly(new Command.SignalProcess(PID, SIGHUP), new Command.TerminateAll());
     }
 
     @Test

@@ -232,10 +232,7 @@ final class SupervisorSimulation {
                 check(processes.stream().anyMatch(ModelProcess::unkillable), "the supervisor gives up only if it must");
                 survivorsReported = true;
             }
-            case Command.ArmDeadManSwitch _,
-                    Command.ArmMainGroup _,
-                    Command.SignalProcess _,
-                    Command.SignalChildren _ -> {}
+            case Command.ArmDeadManSwitch _, Command.SignalProcess _, Command.SignalChildren _ -> {}
         }
     }
 

@@ -219,6 +219,21 @@ class ProgramProcessTest {
 
     @Test
     @Extended
+    void mainGroupDiesWithBothProcessesBeforeTheFirstRenewal() throws Exception {
+        try (var program = start("trap 'echo spawned' USR1;"
+                        + " (echo began; read -r never <>\"$FOLDER/fifo\") & while :; do wait; done")
+                .awaitOutput("began")) {
+            program.sendCommand(SIGUSR1); // The supervisor forwards it only once the spawn is complete.
+            var supervisor = program.awaitOutput("spawned").supervisor();
+            signal("STOP", program.incumbent());
+            supervisor.destroyForcibly();
+            program.incumbent().destroyForcibly();
+            program.awaitNoProcesses();
+        }
+    }
+
+    @Test
+    @Extended
     void enforcesDeadlineWhileIncumbentAndSupervisorAreFrozen() throws Exception {
         try (var program = start(Duration.ofSeconds(6), LONG_TIMEOUT, IGNORES_SIGTERM)) {
             program.renewUntilOutput("child", 6);
