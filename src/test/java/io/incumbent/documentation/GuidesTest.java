@@ -105,6 +105,21 @@ class GuidesTest {
         hosts.run("systemctl stop incumbent-cron", other(leader));
         assertThat(hosts.output(runs, MONITOR)).containsOnlyOnce("interrupted");
         assertThat(hosts.output("journalctl -u incumbent-cron", other(leader))).contains("report sent");
+
+        checkUnsupervisedJobIsKilled(leader);
+    }
+
+    /** The job kills Incumbent and its supervisor from a process group that is too new for the kill switch. */
+    private void checkUnsupervisedJobIsKilled(String host) {
+        hosts.run("""
+                cat >/etc/incumbent/crontab <<'EOF'
+                * * * * * root setsid sh -c "kill -9 $(systemctl show -P MainPID incumbent-cron) $PPID; exec sleep 999"
+                EOF
+                """, host);
+        var restarts = "systemctl show -P NRestarts incumbent-cron";
+        await().until(() -> hosts.output(restarts, host).strip(), count -> !count.equals("0"));
+        hosts.run("systemctl stop incumbent-cron", host);
+        assertThat(hosts.output("pgrep --full '^sleep 999'", host)).isEmpty();
     }
 
     @Test

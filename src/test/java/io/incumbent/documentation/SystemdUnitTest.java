@@ -28,13 +28,19 @@ class SystemdUnitTest {
         var stopTimeoutSeconds =
                 STOP_TIMEOUT.matcher(unit).results().findFirst().orElseThrow().group(1);
 
-        assertThat(unit)
-                .contains("\nKillSignal=SIGCONT\n")
-                .containsPattern("\nExecStop=.*kill -TERM .*MAINPID")
-                .doesNotContain("\nKillMode=");
+        assertThat(unit).contains("\nKillMode=process\n");
         assertThat(Duration.ofSeconds(Long.parseLong(stopTimeoutSeconds)))
                 .isGreaterThan(
                         TestCli.programOptions(command.split(" ")).stopTimeout().plusSeconds(10));
+    }
+
+    /** {@code GuidesTest} runs the commands of the crontab's unit. */
+    @Test
+    void bothUnitsKillUnsupervisedProcessesInTheSameWay() {
+        var commands = unit.substring(unit.indexOf("\nKillMode="), unit.indexOf("esac'\n"));
+
+        assertThat(Project.read(Path.of("deploy/systemd/incumbent-cron.service")))
+                .contains(commands);
     }
 
     /** The kernel resolves a symbolic link in the working directory, so Incumbent needs its name to follow it. */
