@@ -6,7 +6,10 @@ public sealed interface Command {
     /** Starts the program unless the deadline has passed, and reports the result as an {@link Event}. */
     record Spawn(long deadline) implements Command {}
 
-    /** Makes the kernel kill the program's current process groups if the supervisor dies. A spawn covers the first. */
+    /**
+     * Makes the kernel kill the program's current process groups if the supervisor dies. {@link Spawn} already does
+     * this for the group of the main process.
+     */
     record ArmDeadManSwitch() implements Command {}
 
     /** Sends an OS signal to the main process. */

@@ -275,7 +275,7 @@ public final class Supervisor {
         OptionalInt pid;
         try {
             pid = Spawn.start(program, deadline);
-            pid.ifPresent(armMainGroup); // On a busy host, another thread could take long to be scheduled.
+            pid.ifPresent(armMainGroup); // Do this here, because another thread may be scheduled late.
         } catch (IOException | SystemCallException e) {
             threads.warn("cannot start " + program.file() + ": " + e.getMessage());
             post(new Event.SpawnFailed());
