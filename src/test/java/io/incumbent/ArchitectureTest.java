@@ -56,6 +56,9 @@ class ArchitectureTest {
     private static final Pattern FILTER_IGNORING_ITS_VALUE =
             Pattern.compile("\\.filter\\(\\s*\\(?(?:\\w+ )?(?:_+|unused|ignored?)\\)?\\s*->");
 
+    private static final Pattern SUPERVISOR_START =
+            Pattern.compile("ProgramProcess\\.prepare|new (?:ProgramRunner|SpareSupervisors)\\(");
+
     private static final String SQL_COMMAND =
             "(?:SELECT|WITH|INSERT|UPDATE|DELETE|SET|CREATE|ALTER|DROP|LOCK|GRANT|LISTEN|UNLISTEN|NOTIFY)\\s";
 
@@ -172,6 +175,19 @@ class ArchitectureTest {
         assertThat(MAIN_SOURCES)
                 .filteredOn(file -> RECORD_BEAN.matcher(file.code()).find())
                 .isEmpty();
+    }
+
+    /**
+     * The cleanup after a supervisor kills every child of the JVM that is younger than the supervisor. In the shared
+     * test JVM, that includes the instances and stores of concurrent tests.
+     */
+    @Test
+    void supervisorsStartOnlyInIsolatedTestsOrSeparateJvms() {
+        assertThat(SourceFile.readAll("test"))
+                .filteredOn(file -> SUPERVISOR_START.matcher(file.code()).find())
+                .isNotEmpty()
+                .allMatch(
+                        file -> file.code().contains("@Isolated") || file.code().contains("void main("));
     }
 
     @Test

@@ -37,12 +37,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the loop without a running program. {@code RunCommandTest} covers the interaction with real processes. */
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
+@Isolated("The cleanup after a supervisor kills the processes that other tests have started since")
 class ProgramLoopTest {
 
     private final AtomicLong now = new AtomicLong();

@@ -31,11 +31,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the result of a single run under a real supervisor. */
 @NeedsProcesses
 @EnabledOnOs(OS.LINUX)
 @JvmOnly("It starts the supervisor from class files")
+@Isolated("The cleanup after a supervisor kills the processes that other tests have started since")
 class RunningJobsTest {
 
     private static final Duration LONG = Duration.ofMinutes(1);
