@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the loop without a running program. {@code RunCommandTest} covers the interaction with real processes. */
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
-@Isolated("The cleanup after a supervisor kills the processes that other tests have started since")
+@Isolated("The cleanup after a supervisor would kill the child processes of concurrent tests")
 class ProgramLoopTest {
 
     private final AtomicLong now = new AtomicLong();

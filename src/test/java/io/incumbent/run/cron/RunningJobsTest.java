@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @NeedsProcesses
 @EnabledOnOs(OS.LINUX)
 @JvmOnly("It starts the supervisor from class files")
-@Isolated("The cleanup after a supervisor kills the processes that other tests have started since")
+@Isolated("The cleanup after a supervisor would kill the child processes of concurrent tests")
 class RunningJobsTest {
 
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -81,7 +81,7 @@ class RunningJobsTest {
     }
 
     @Test
-    void runIsLeftToALeaderIfItsSupervisorIsAlreadyGone() throws Exception {
+    void runIsPendingAgainIfItsSupervisorIsAlreadyGone() throws Exception {
         var job = job("true");
         var process = ProgramProcess.prepareCapturing(LONG);
         var run = new ActiveRun(job, RUN, TERM, process, POLICY, TICKER);
@@ -94,7 +94,7 @@ class RunningJobsTest {
     }
 
     @Test
-    void runIsLeftToALeaderIfItsDeadlinePassesBeforeItStarts(@TempDir Path directory) throws Exception {
+    void runIsPendingAgainIfItsDeadlinePassesBeforeItStarts(@TempDir Path directory) throws Exception {
         var job = job("touch " + directory.resolve("started"));
         var process = ProgramProcess.prepareCapturing(LONG);
         var run = new ActiveRun(job, RUN, TERM, process, POLICY, TICKER);
