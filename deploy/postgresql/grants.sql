@@ -26,7 +26,7 @@ BEGIN
 
     -- DELETE is needed to remove rows whose retention period has passed. incumbent_fence is for applications that
     -- fence their own tables using this role. For other roles, see docs/concepts/fencing.md. PUBLIC can already execute
-    -- incumbent_timeline, unless you have revoked that.
+    -- the other functions, unless you have revoked that.
     FOREACH privilege IN ARRAY ARRAY[
         'SELECT, INSERT, UPDATE ON %I.leadership',
         'SELECT, INSERT, UPDATE ON %I.leadership_lease',
@@ -43,12 +43,15 @@ BEGIN
         'SELECT, INSERT, UPDATE, DELETE ON %I.signal_requests',
         'SELECT, INSERT, UPDATE, DELETE ON %I.deliveries',
         'SELECT, INSERT, DELETE ON %I.delivery_pauses',
+        'SELECT, INSERT, UPDATE, DELETE ON %I.signal_operations',
+        'SELECT, INSERT, DELETE ON %I.selected_signals',
         'SELECT, INSERT, UPDATE, DELETE ON %I.schedules',
         'SELECT, INSERT, UPDATE, DELETE ON %I.schedule_hosts',
         'SELECT, INSERT, UPDATE, DELETE ON %I.job_runs',
         'SELECT, INSERT, DELETE ON %I.job_outputs',
         'SELECT ON %I.incumbent_schema_history',
         'SELECT ON %I.schema_compatibility',
+        'EXECUTE ON FUNCTION %I.incumbent_body_values',
         'EXECUTE ON FUNCTION %I.incumbent_fence',
         'EXECUTE ON FUNCTION %I.incumbent_timeline'
     ] LOOP

@@ -48,8 +48,8 @@ BEGIN
                    'database_identity', 'deliveries', 'delivery_pauses', 'incumbent_schema_history',
                    'instance_metadata', 'job_outputs', 'job_runs', 'leadership', 'leadership_gap',
                    'leadership_history', 'leadership_jobs', 'leadership_lease', 'leadership_orders',
-                   'schedule_hosts', 'schedules', 'schema_compatibility', 'signal_requests', 'signals',
-                   'work_failures'))
+                   'schedule_hosts', 'schedules', 'schema_compatibility', 'selected_signals', 'signal_operations',
+                   'signal_requests', 'signals', 'work_failures'))
            AND quote_ident(role_name)::regrole IN (SELECT c.relowner UNION SELECT grantee FROM aclexplode(c.relacl));
         IF FOUND THEN
             RAISE 'role % also uses table %, so its search_path and timeouts must not change', role_name, conflict

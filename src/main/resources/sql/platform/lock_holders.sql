@@ -76,8 +76,8 @@ WITH RECURSIVE locks AS MATERIALIZED (
                    'database_identity', 'deliveries', 'delivery_pauses', 'incumbent_schema_history',
                    'instance_metadata', 'job_outputs', 'job_runs', 'leadership', 'leadership_gap',
                    'leadership_history', 'leadership_jobs', 'leadership_lease', 'leadership_orders',
-                   'schedule_hosts', 'schedules', 'schema_compatibility', 'signal_requests', 'signals',
-                   'work_failures')) own
+                   'schedule_hosts', 'schedules', 'schema_compatibility', 'selected_signals', 'signal_operations',
+                   'signal_requests', 'signals', 'work_failures')) own
      WHERE l.mode <> 'SIReadLock'
        AND (l.database IS NULL OR l.database = (SELECT oid FROM pg_database WHERE datname = current_database()))),
 -- The backends for which a migration or a statement of this group waits, directly or behind other waiters. A takeover

@@ -120,6 +120,13 @@ WITH expected (tab, columns, privileges) AS (VALUES
     ('schema_compatibility',
      ARRAY['version', 'works_with_from'],
      ARRAY['SELECT']),
+    ('selected_signals',
+     ARRAY['arrival', 'attempt', 'operation', 'signal', 'status'],
+     ARRAY['SELECT', 'INSERT', 'DELETE']),
+    ('signal_operations',
+     ARRAY['action', 'changed', 'command', 'expires_at', 'group_name', 'id', 'idempotency_keys', 'name_digest',
+           'next_arrival', 'pending', 'phase', 'scan_before', 'signal_filter', 'started_at', 'unchanged'],
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('signal_requests',
      ARRAY['arrived_at', 'body', 'body_digest', 'confirmed', 'content_type', 'duplicate_of', 'group_name', 'headers',
            'json', 'key', 'open_until', 'ordering_key', 'reserved_id', 'signal', 'signal_digest', 'source',
@@ -143,9 +150,9 @@ expected_index (name) AS (SELECT unnest(
           'leadership_history_instance', 'leadership_history_open', 'leadership_history_pk',
           'leadership_history_reason', 'leadership_history_unsuccessful', 'leadership_jobs_pk',
           'leadership_lease_pk', 'leadership_orders_pk', 'leadership_orders_term', 'leadership_pk',
-          'schedule_hosts_pk', 'schedules_pk', 'schema_compatibility_pk', 'signal_requests_age',
-          'signal_requests_body', 'signal_requests_duplicates', 'signal_requests_pk', 'signals_key_once',
-          'signals_pk', 'work_failures_name', 'work_failures_pk']))
+          'schedule_hosts_pk', 'schedules_pk', 'schema_compatibility_pk', 'selected_signals_pk',
+          'signal_operations_pk', 'signal_requests_age', 'signal_requests_body', 'signal_requests_duplicates',
+          'signal_requests_pk', 'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
 SELECT kind, string_agg(part, ', ') AS parts FROM (
     SELECT 1 AS kind, tab || '.' || name AS part FROM expected_column
      WHERE NOT EXISTS (SELECT FROM pg_attribute
@@ -200,7 +207,8 @@ SELECT coalesce(quote_ident(r.rolname), 'PUBLIC') AS role_name,
        'database_identity', 'deliveries', 'delivery_pauses', 'incumbent_schema_history', 'instance_failures',
        'instance_metadata', 'instances', 'job_outputs', 'job_runs', 'leadership', 'leadership_gap',
        'leadership_history', 'leadership_jobs', 'leadership_lease', 'leadership_orders', 'schedule_hosts',
-       'schedules', 'schema_compatibility', 'signal_requests', 'signals', 'work_failures'])))
+       'schedules', 'schema_compatibility', 'selected_signals', 'signal_operations', 'signal_requests', 'signals',
+       'work_failures'])))
    AND a.privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false

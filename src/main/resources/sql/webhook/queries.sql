@@ -1,37 +1,5 @@
 -- The read-only statements behind the API and the metrics.
 
--- name: select_entries
--- Lists the newest signals. The statement is planned for its actual values, so a filter that is null has no effect on
--- the plan.
-SELECT s.id, s.source, s.key, d.ordering_key, d.status, s.received_at, s.received_by, s.received_term,
-       d.due_at, d.attempt, d.finished_at, d.detail
-  FROM deliveries d JOIN signals s ON s.id = d.signal
- WHERE d.group_name = :group_name AND s.group_name = :group_name
-   AND (:source::text IS NULL OR s.source = :source)
-   AND (:before::uuid IS NULL OR d.signal < :before)
-   -- The redundant condition repeats the predicates of the partial indexes, so that the planner uses those indexes
-   -- instead of scanning finished deliveries.
-   AND (:status::text IS NULL OR d.status = :status
-        AND (NOT d.held AND d.attempt = 0 OR NOT d.held AND d.attempt > 0 OR d.held AND d.ordering_key IS NOT NULL))
-   -- The index is ordered by source and then by key, so the query does one index lookup per source. This is cheap
-   -- because a group has few sources.
-   AND (:key::text IS NULL OR d.signal = ANY (ARRAY(
-        WITH RECURSIVE k (group_name, key, source) AS (
-            SELECT :group_name::text, :key::text, (SELECT min(source) FROM signals WHERE group_name = :group_name)
-             UNION ALL
-            SELECT k.group_name, k.key,
-                   (SELECT min(source) FROM signals i WHERE i.group_name = k.group_name AND i.source > k.source)
-              FROM k WHERE k.source IS NOT NULL)
-        SELECT i.id FROM k JOIN signals i USING (group_name, source, key))))
- ORDER BY d.signal DESC LIMIT :limit;
-
--- name: select_details
-SELECT s.id, s.source, s.key, d.ordering_key, d.status, s.received_at, s.received_by, s.received_term,
-       d.due_at, d.attempt, d.finished_at, d.detail, s.content_type, s.traceparent, s.tracestate, s.headers, s.json,
-       s.body, d.retried_at, d.retried_by, d.claimed_by, d.claimed_term, d.claimed_at, d.past
-  FROM signals s JOIN deliveries d ON d.signal = s.id
- WHERE s.id = :id AND s.group_name = :group_name;
-
 -- name: select_time_since_queued
 SELECT s.source, (1000 * extract(epoch FROM clock_timestamp() - greatest(s.received_at, d.retried_at)))::bigint
   FROM signals s

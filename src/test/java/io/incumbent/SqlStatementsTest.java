@@ -187,9 +187,7 @@ class SqlStatementsTest {
             webhook/claimed_signals.sql    | 3 | SELECT d.signal, i.n               | i.attempt
             webhook/claimed_signals.sql    | 2 | CASE WHEN getdatabaseencoding      | AS detail
             webhook/expiry.sql             | 2 | AND (d.status <>                   | :instance))
-            webhook/manual_retry.sql       | 2 | UPDATE deliveries                  | ORDER BY arrival)
-            webhook/manual_retry.sql       | 2 | WHERE d.group_name = :group_name   | 'infinity')))
-            webhook                        | 5 | CASE WHEN jsonb_array_length       | 'to',
+            webhook                        | 4 | CASE WHEN jsonb_array_length       | 'to',
             """)
     void copiesOfLongerFragmentsAreEqual(String path, int copies, String start, String end) throws IOException {
         var fragments = Pattern.compile(Pattern.quote(start) + ".*?" + Pattern.quote(end))

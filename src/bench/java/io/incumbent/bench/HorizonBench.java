@@ -10,12 +10,12 @@ import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.Retryable;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase.Worker;
-import io.incumbent.webhook.dispatch.queue.Selections;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
+import io.incumbent.webhook.operations.QueueClient;
+import io.incumbent.webhook.operations.SignalChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -109,7 +109,7 @@ final class HorizonBench {
         full.queue().insertSignals(RETRY_COUNT);
         full.queue()
                 .execute("UPDATE deliveries SET ordering_key = 'k', status = 'DEAD', attempt = 1, finished_at = now()");
-        full.queue().manualRetry(full.worker()).retry(Selections.all(Retryable.DEAD), RETRY_COUNT, "bench");
+        new QueueClient(full.queue(), full.worker()).run(SignalChange.RETRY, "status=DEAD");
         measureClaims(List.of(empty, full), 10);
         full.queue().execute("TRUNCATE signals, deliveries");
     }

@@ -4,7 +4,8 @@
  * <ul>
  *   <li>{@code intake} authenticates webhooks and stores them. Start here.
  *   <li>{@code dispatch} claims the stored signals and delivers them.
- *   <li>{@code query} reads signals and queue sizes, and {@code operations} pauses, replays and deletes them.
+ *   <li>{@code search} finds signals, and {@code operations} pauses, retries and deletes them.
+ *   <li>{@code query} reads the size and the health of the queue.
  *   <li>{@code retention} deletes old signals.
  *   <li>{@code transfer} fits batches to a slow link to PostgreSQL.
  *   <li>{@code signal} has the types that these packages share.

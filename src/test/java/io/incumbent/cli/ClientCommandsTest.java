@@ -191,29 +191,30 @@ class ClientCommandsTest {
     }
 
     @Test
-    void bulkRetryContinuesWithoutSelectingSignalsTwice() {
-        api.respond("/queue", "{\"asOf\":\"2026-01-02T03:04:05Z\"}")
-                .respond("/signals/retry", "{\"retried\":1000,\"more\":true}")
-                .respond("/signals/retry", "{\"retried\":2,\"more\":false}");
+    void bulkRetryFollowsTheCursorAndReportsWhatItLeft() {
+        api.respond("/signals/retry", "{\"total\":1000,\"next\":\"a\"}").respond("/signals/retry", """
+                {"total": 1002, "left": [{"count": 2, "reason": "already queued"}]}""");
 
-        var result = api.run("retry --status dead --source a --error 503 --received-after 2h");
+        var result = api.run("retry --status dead --source a --error 503 --received-after 2h --reason fixed");
 
-        assertThat(result.out()).startsWith("Group: shop\n1002 signals queued");
+        assertThat(result.out())
+                .isEqualTo(
+                        "Group: shop\n1002 signals queued for delivery.\n2 signals left unchanged: 2 already queued.\n");
         assertThat(api.requests().getLast())
                 .contains("\"status\":\"DEAD\"", "\"source\":\"a\"", "\"error\":\"503\"", "\"receivedAfter\":\"2")
-                .contains("\"attemptedBefore\":\"2026-01-02T03:04:05Z\"");
+                .contains("\"cursor\":\"a\"", "\"reason\":\"fixed\"");
     }
 
     @Test
     void showsOneSignalWithoutTerminalEscapes() {
         api.respond("/signals/1", """
                 {"id":"1","status":"DEAD","attempts":[{"attempt":1,"outcome":"dead","detail":"500"}],
-                 "body":{"a":"\\u009b2J"}}""");
+                 "body":{}}""").respond("/signals/1/body", "{\"a\":\"\u009b2J\",\"a\":100.00}");
 
         assertThat(api.run("signals 1").out())
                 .containsPattern("Status: +DEAD")
                 .containsPattern("dead +500")
-                .contains("{\"a\":\"")
+                .contains("{\"a\":\"", "\"a\":100.00}")
                 .doesNotContain("\u009b");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.webhook.operations.BatchCursor;
 import java.io.ByteArrayInputStream;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +27,8 @@ class QueueCommandsTest {
     @BeforeEach
     void respond() {
         api.respond("/leadership", 200, LEADERSHIP);
-        api.respond("/queue/delete", 200, "{\"count\": 3, \"next\": null, \"changedBefore\": \"then\"}");
+        api.respond("/queue/delete", 200, """
+                {"total": 3, "pending": {"DEAD": 3}, "left": [], "confirmation": "yes", "sample": [{"key": "k-1"}]}""");
     }
 
     @ParameterizedTest
@@ -37,7 +39,7 @@ class QueueCommandsTest {
         try {
             var result = run("queue delete --status dead");
 
-            assertThat(result.err()).contains("Permanently delete 3 signals?");
+            assertThat(result.err()).contains("k-1", "... and 2 more", "Permanently delete 3 signals (3 DEAD)?");
             assertThat(result.exitCode()).isEqualTo(exitCode);
             assertThat(api.requests())
                     .filteredOn(request -> request.contains("/queue/delete"))
@@ -48,32 +50,60 @@ class QueueCommandsTest {
     }
 
     @Test
-    void replayIsNamedAfterTheOptionsAsTheyWereTyped() {
-        api.respond("/queue/replay", 200, "{\"count\": 0, \"next\": null}");
+    void repeatedCommandHasTheSameNameAlthoughItsRelativeTimeMoves() {
+        api.respond("/queue/replay", 200, "{}");
 
-        run("retry --status completed --received-after 1h");
+        for (var filters : List.of("--where /a=1 --where /b=2", "--where /b=2 --where /a=1", "--where /a=1")) {
+            run("retry --received-after 1h " + filters);
+        }
 
-        assertThat(api.requests()).last().asString().contains("--received-after=1h");
+        var names = api.requests().stream()
+                .filter(request -> request.startsWith("POST"))
+                .map(request -> request.replaceAll(".*\"name\":\"(\\w+).*", "$1"))
+                .toList();
+        assertThat(names.getFirst()).isEqualTo(names.get(1)).isNotEqualTo(names.getLast());
     }
 
     @Test
     void bulkDeleteIsLimitedToWhatWasConfirmed() {
         var original = System.in;
         System.setIn(new ByteArrayInputStream("y\n".getBytes(UTF_8)));
-        try (var instance = new StubApi()) {
-            instance.respond("/leadership", LEADERSHIP)
-                    .respond("/queue/delete", "{\"count\": 3, \"changedBefore\": \"then\"}");
+        try {
+            run("queue delete --status dead --exact-error 500");
 
-            instance.run("queue delete --status dead --exact-error 500");
-
-            assertThat(instance.requests())
+            assertThat(api.requests())
                     .last()
                     .asString()
-                    .contains("\"exactError\":\"500\"", "\"changedBefore\":\"then\"", "\"maxCount\":3")
+                    .contains("\"exactError\":\"500\"", "\"cursor\":\"yes\"")
                     .doesNotContain("dryRun");
         } finally {
             System.setIn(original);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "--key k", "--where /a=1 --yes"})
+    void dryRunChangesNothing(String selection) {
+        var result = run("queue delete --dry-run " + selection);
+
+        assertThat(result.out()).contains("Would delete 3 signals (3 DEAD).", "k-1");
+        assertThat(api.requests())
+                .filteredOn(request -> request.startsWith("POST"))
+                .singleElement()
+                .asString()
+                .contains("\"dryRun\":true");
+    }
+
+    @Test
+    void listAndCountFollowTheCursorOfASlowSearch() {
+        api.respond("/signals", "{\"signals\": [], \"next\": \"a\"}")
+                .respond("/signals", "{\"signals\": [{\"eventType\": \"push\"}], \"next\": null}")
+                .respond("/queue/count", "{\"count\": 1, \"statuses\": {\"DEAD\": 1}, \"next\": \"a\"}")
+                .respond("/queue/count", "{\"count\": 2, \"statuses\": {\"DEAD\": 2}}");
+
+        assertThat(run("signals --where /a=1 --where /b=2").out()).contains("push");
+        assertThat(api.requests()).contains("GET /signals?limit=20&where=%2Fa%3D1&where=%2Fb%3D2&cursor=a");
+        assertThat(run("signals --count").out()).contains("3 signals (3 DEAD).");
     }
 
     @Test
@@ -92,7 +122,7 @@ class QueueCommandsTest {
 
     @Test
     void replaySucceedsIfOnlyItsFinalRequestKeepsFailing() {
-        var last = new BatchCursor(1, new UUID(-1, -1)).format();
+        var last = new BatchCursor(UUID.randomUUID(), true).format();
         api.respond("/queue/replay", "{\"count\": 2, \"next\": \"" + last + "\"}")
                 .respond("/queue/replay", 502, "Bad Gateway");
 
@@ -149,7 +179,8 @@ class QueueCommandsTest {
             queue pause --key k                | cannot be combined
             queue purge                        | Unknown action
             queue delete --source shop         | or --status
-            queue delete 1 --status dead       | cannot be combined
+            queue pause --dry-run              | cannot be combined
+            retry --where type=x               | a JSON pointer and a value
             retry --status dead --completed-after 1h | cannot be combined
             retry --status completed           | requires a time range
             retry --status completed --received-after 1h --received-before 2h | must be earlier

@@ -11,6 +11,7 @@ import static io.incumbent.api.access.Permission.VIEW_INSTANCES;
 import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 
+import io.incumbent.webhook.search.SignalFilter;
 import io.vertx.core.http.HttpMethod;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,12 @@ public final class Endpoints {
             List.of("instance", "reason", "from", "to", "cursor", "limit");
 
     private static final List<String> RUN_PARAMETERS = List.of("job", "result", "from", "to", "cursor", "limit");
+
+    private static final List<String> COUNT_PARAMETERS =
+            Stream.concat(SignalFilter.FIELDS.stream(), Stream.of("cursor")).toList();
+
+    private static final List<String> SIGNAL_PARAMETERS =
+            Stream.concat(COUNT_PARAMETERS.stream(), Stream.of("limit")).toList();
 
     /** The endpoints on the API port. */
     public static final Endpoints MAIN = new Endpoints(List.of(
@@ -57,14 +64,16 @@ public final class Endpoints {
             new Endpoint(GET, "/access", PUBLIC),
             new Endpoint(GET, "/runbooks", PUBLIC),
             new Endpoint(GET, "/queue", READ_SIGNALS),
+            new Endpoint(GET, "/queue/count", READ_SIGNALS, COUNT_PARAMETERS),
             new Endpoint(GET, "/queue/traffic", READ_SIGNALS),
             new Endpoint(POST, "/queue/pause", OPERATE),
             new Endpoint(POST, "/queue/resume", OPERATE),
             new Endpoint(POST, "/queue/replay", OPERATE),
             new Endpoint(POST, "/queue/delete", OPERATE),
             new Endpoint(POST, "/signals", SEND_SIGNALS, "source"),
-            new Endpoint(GET, "/signals", READ_SIGNALS, "status", "source", "key", "cursor", "limit"),
+            new Endpoint(GET, "/signals", READ_SIGNALS, SIGNAL_PARAMETERS),
             new Endpoint(GET, "/signals/{id}", READ_SIGNALS),
+            new Endpoint(GET, "/signals/{id}/body", READ_SIGNALS),
             new Endpoint(POST, "/signals/{id}", SEND_SIGNALS),
             new Endpoint(POST, "/signals/claims", PROCESS_SIGNALS),
             new Endpoint(POST, "/signals/{id}/complete", PROCESS_SIGNALS),

@@ -88,6 +88,11 @@ public class ErrorHandler {
     /** The transaction may have committed despite the 503 response, so every endpoint must be safe to retry. */
     @ServerExceptionMapper({DatabaseUnavailableException.class, SQLException.class, FenceException.class})
     public Response mapDatabaseFailure(Exception e) {
+        if ((e instanceof SQLException ? e : e.getCause()) instanceof SQLException cause
+                && SqlStates.isUntranslatable(cause)) {
+            return Problem.of(400, "The request contains a character that the encoding of the database lacks.")
+                    .toResponse();
+        }
         // Sanitize the server's message, which may span several lines and quote client input.
         var error = LogText.detail(String.valueOf(e.getMessage()));
         log.log(Level.WARN, "database", LogMessage.of("database request failed").with("error", error), null);

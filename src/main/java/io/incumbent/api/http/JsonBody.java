@@ -16,6 +16,8 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.incumbent.platform.logging.LogText;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A JSON request body, whose fields a request record validates through {@link JsonField}.
@@ -23,7 +25,7 @@ import java.util.List;
  * <p>Jackson does not bind the records itself, because an error response must state the expected value in the same
  * words whether the type or the range is wrong.
  */
-public final class JsonBody {
+public final class JsonBody implements RequestFields {
 
     /** Enough for the largest valid request, a claim with 10,000 sources. A token takes about 100 bytes of heap. */
     private static final int MAX_TOKENS = 12_000;
@@ -72,6 +74,16 @@ public final class JsonBody {
             throw new IllegalArgumentException(name + " is not among the supported fields " + supportedFields);
         }
         return new JsonField(name, object.optional(name).filter(value -> !value.isNull()));
+    }
+
+    @Override
+    public <T> Optional<T> one(String name, String expected, Function<String, Optional<T>> parser) {
+        return field(name).asParsed(expected, parser);
+    }
+
+    @Override
+    public <T> List<T> all(String name, String expected, Function<String, Optional<T>> parser) {
+        return field(name).asParsedArray(expected, parser).orElse(List.of());
     }
 
     private void requireSupported(String name) {

@@ -3,7 +3,6 @@ package io.incumbent.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -58,16 +57,19 @@ public final class JsonField {
         return convert(expected, node -> text(node).filter(line -> LogText.isStorable(line, 1, maxLength)));
     }
 
-    /** Like {@link #asSingleLine}, but also accepts an empty string. */
-    public Optional<String> asSingleLineOrEmpty(int maxLength) {
-        var expected = "a single-line string of at most " + maxLength + " characters";
-        return convert(expected, node -> text(node).filter(line -> LogText.isStorable(line, 0, maxLength)));
+    /** Accepts a string that the parser accepts. */
+    <T> Optional<T> asParsed(String expected, Function<String, Optional<T>> parser) {
+        return convert(expected, node -> text(node).flatMap(parser));
     }
 
-    /** Accepts a timestamp in the years 1 to 9999, which the database can store. */
-    public Optional<Instant> asTimestamp() {
-        var expected = "a timestamp such as 2026-01-02T03:04:05Z";
-        return convert(expected, node -> text(node).flatMap(QueryParams::parseTimestamp));
+    /** Accepts an array of strings that the parser accepts. */
+    <T> Optional<List<T>> asParsedArray(String expected, Function<String, Optional<T>> parser) {
+        return convert("an array in which each element is " + expected, node -> {
+            var parsed = node.valueStream()
+                    .flatMap(element -> text(element).flatMap(parser).stream())
+                    .toList();
+            return node.isArray() && parsed.size() == node.size() ? Optional.of(parsed) : Optional.empty();
+        });
     }
 
     /** Accepts a non-empty array whose elements all match the pattern. */

@@ -8,7 +8,6 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.schedule.query.ResultCode;
 import io.incumbent.schedule.query.RunFilter;
 import io.incumbent.schedule.query.RunPosition;
-import io.incumbent.webhook.signal.DeliveryStatus;
 import io.quarkus.runtime.configuration.DurationConverter;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
@@ -27,7 +26,6 @@ import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.lang3.compare.ComparableUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +33,10 @@ import org.jspecify.annotations.Nullable;
  * Parses the query parameters of a request. Each method throws a {@link ProblemException} that names the parameter if
  * its value is invalid.
  */
-public record QueryParams(Map<String, List<String>> parameters) {
+public record QueryParams(Map<String, List<String>> parameters) implements RequestFields {
 
     public static final int MAX_SOURCE_LENGTH = 200;
     public static final int MAX_JOB_NAME_LENGTH = 200;
-
-    /** The longest idempotency key that a sender can supply. */
-    private static final int MAX_KEY_LENGTH = 255;
 
     private static final int MAX_INSTANCE_ID_LENGTH = 300;
     private static final int DEFAULT_LIMIT = 50;
@@ -60,7 +55,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
     private static final String CURSOR_DESCRIPTION = "the value of 'next' from the previous page";
 
     /** Matches only the canonical form of a UUID. {@link UUID#fromString} accepts other forms as well. */
-    public static final Pattern UUID_PATTERN = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final Pattern UUID_PATTERN = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
     private static final Pattern DURATION = Pattern.compile("[1-9][0-9]{0,11}(ms|s|m|h|d)");
@@ -88,7 +83,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     public int limit() {
-        return parameter("limit", "an integer from 1 to " + MAX_LIMIT, QueryParams::parseLimit)
+        return one("limit", "an integer from 1 to " + MAX_LIMIT, QueryParams::parseLimit)
                 .orElse(DEFAULT_LIMIT);
     }
 
@@ -100,22 +95,9 @@ public record QueryParams(Map<String, List<String>> parameters) {
 
     public Optional<Duration> staleAfter() {
         var expected = "a positive integer with a unit (ms, s, m, h or d), such as 30s";
-        return parameter("stale-after", expected, value -> tryMatch(DURATION, value))
+        return one("stale-after", expected, value -> tryMatch(DURATION, value))
                 .map(text -> DurationConverter.parseDuration(text.group()))
                 .map(duration -> ComparableUtils.min(duration, MAX_STALE_AFTER));
-    }
-
-    public Optional<DeliveryStatus> status() {
-        var names = Stream.of(DeliveryStatus.values()).map(Enum::name).collect(Collectors.joining(", "));
-        return parameter("status", "one of " + names, DeliveryStatus::of);
-    }
-
-    public Optional<String> source() {
-        return singleLineParameter("source", "a source name", MAX_SOURCE_LENGTH);
-    }
-
-    public Optional<String> key() {
-        return singleLineParameter("key", "a signal key", MAX_KEY_LENGTH);
     }
 
     public Optional<String> instance() {
@@ -123,15 +105,15 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     public Optional<UUID> cursor() {
-        return parameter("cursor", CURSOR_DESCRIPTION, QueryParams::parseCursor);
+        return one("cursor", CURSOR_DESCRIPTION, QueryParams::parseUuid);
     }
 
-    private static Optional<UUID> parseCursor(String value) {
+    public static Optional<UUID> parseUuid(String value) {
         return tryMatch(UUID_PATTERN, value).map(_ -> UUID.fromString(value));
     }
 
     public Optional<Position> historyCursor() {
-        return parameter("cursor", CURSOR_DESCRIPTION, value -> tryMatch(HISTORY_CURSOR, value))
+        return one("cursor", CURSOR_DESCRIPTION, value -> tryMatch(HISTORY_CURSOR, value))
                 .map(parts -> {
                     var gapStart = Optional.ofNullable(parts.group("gapStart"))
                             .map(micros -> Instant.EPOCH.plus(Long.parseLong(micros), MICROS));
@@ -147,7 +129,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
     /** Accepts unknown reasons, because a newer release may have stored them. */
     public Optional<String> reason() {
         var expected = "a value of the whyLost or cause field, such as expired";
-        return parameter("reason", expected, value -> tryMatch(REASON, value)).map(Matcher::group);
+        return one("reason", expected, value -> tryMatch(REASON, value)).map(Matcher::group);
     }
 
     public Optional<Instant> from() {
@@ -167,18 +149,19 @@ public record QueryParams(Map<String, List<String>> parameters) {
 
     private Optional<Instant> timestampParameter(String name) {
         var expected = "a timestamp with a UTC offset and a year from 1 to 9999, such as 2026-01-02T03:04:05Z";
-        return parameter(name, expected, QueryParams::parseTimestamp);
+        return one(name, expected, QueryParams::parseTimestamp);
     }
 
     private Optional<String> singleLineParameter(String name, String description, int maxLength) {
-        return parameter(
+        return one(
                 name,
                 description + " of 1 to " + maxLength + " characters",
                 value -> Optional.of(value).filter(text -> LogText.isStorable(text, 1, maxLength)));
     }
 
-    /** Parses one parameter. A parameter that appears more than once is rejected as ambiguous. */
-    private <T> Optional<T> parameter(String name, String expected, Function<String, Optional<T>> parse) {
+    /** A parameter that appears more than once is rejected as ambiguous. */
+    @Override
+    public <T> Optional<T> one(String name, String expected, Function<String, Optional<T>> parse) {
         var values = parameters.get(name);
         if (values == null) {
             return Optional.empty();
@@ -188,6 +171,14 @@ public record QueryParams(Map<String, List<String>> parameters) {
             throw new ProblemException(Problem.badParameter(name, String.join(", ", values), expected));
         }
         return parsed;
+    }
+
+    @Override
+    public <T> List<T> all(String name, String expected, Function<String, Optional<T>> parse) {
+        return parameters.getOrDefault(name, List.of()).stream()
+                .map(value -> parse.apply(value)
+                        .orElseThrow(() -> new ProblemException(Problem.badParameter(name, value, expected))))
+                .toList();
     }
 
     /** Parses a timestamp in the years 1 to 9999, which the database can store. */
@@ -210,12 +201,12 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     public RunFilter runFilter() {
-        var results = parameter("result", "one of " + String.join(", ", ResultCode.selectors()), ResultCode::select);
+        var results = one("result", "one of " + String.join(", ", ResultCode.selectors()), ResultCode::select);
         return new RunFilter(
                 singleLineParameter("job", "a job name", MAX_JOB_NAME_LENGTH),
                 results.orElse(Set.of()),
                 from(),
                 to(),
-                parameter("cursor", CURSOR_DESCRIPTION, RunPosition::parse));
+                one("cursor", CURSOR_DESCRIPTION, RunPosition::parse));
     }
 }

@@ -40,7 +40,8 @@ record IntakeResponses(StandbyPolicy policy, int retryAfterSeconds) {
                                 + " the request unchanged, so that it is recognized if it was."));
             case InvalidRequest.Malformed malformed ->
                 Optional.of(Problem.of(400, "malformed-signal", malformed.detail()));
-            case InvalidRequest.Unauthenticated(var detail) -> Optional.of(Problem.of(401, "unauthenticated", detail));
+            case InvalidRequest.Unauthenticated(var _, var detail) ->
+                Optional.of(Problem.of(401, "unauthenticated", detail));
             case InvalidRequest.IntakeClosed(var detail) -> Optional.of(Problem.of(403, "intake-closed", detail));
         };
     }

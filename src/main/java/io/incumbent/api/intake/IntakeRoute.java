@@ -76,8 +76,8 @@ class IntakeRoute {
         this.intake = intake;
         this.sources = sources;
         this.readDelays = new ReadDelays(ticker);
-        this.rejectionRecorder =
-                new RejectionRecorder(rejectedSignals, new BasicAuthChallenges(sources.settingsByName(), registry));
+        this.rejectionRecorder = new RejectionRecorder(
+                rejectedSignals, new BasicAuthChallenges(sources.settingsByName(), registry), sources);
         // Standard-Webhooks is not a registered authentication scheme, but it tells the sender what is missing.
         this.defaultAuthScheme =
                 config.authentication().equals(Optional.of(Authentication.BEARER)) ? "Bearer" : "Standard-Webhooks";

@@ -1,8 +1,11 @@
 package io.incumbent.api.intake;
 
 import io.incumbent.api.http.Problem;
+import io.incumbent.webhook.intake.AuthenticationFailure;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
+import io.incumbent.webhook.intake.parse.SourceResolver;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Rejection;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Sender;
@@ -11,9 +14,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reports every rejected webhook to {@link RejectedSignals}, even if it is rejected before it reaches the intake. */
-record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges challenges) {
+record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges challenges, SourceResolver sources) {
 
     private static final String REJECTION_CONTEXT_KEY = "incumbent.rejection";
+    private static final String FAILURE_CONTEXT_KEY = "incumbent.authentication-failure";
     private static final String HEAD_CONTEXT_KEY = "incumbent.head";
 
     /** Arranges to record the request if it is rejected. Must run before any handler that can reject it. */
@@ -25,6 +29,11 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
     /** Keeps the reason if the result is a rejection, because the status code alone does not identify it. */
     static void recordReason(RoutingContext context, IntakeResult result) {
         Rejection.of(result).ifPresent(rejection -> context.put(REJECTION_CONTEXT_KEY, rejection));
+        if (result instanceof InvalidRequest.Unauthenticated(var cause, var _)) {
+            context.put(FAILURE_CONTEXT_KEY, cause);
+        } else if (result instanceof InvalidRequest.IntakeClosed) {
+            context.put(FAILURE_CONTEXT_KEY, AuthenticationFailure.NOT_CONFIGURED);
+        }
     }
 
     /** Records why the request is being rejected before its body was read. */
@@ -54,7 +63,23 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
             rejection = Rejection.of(status, Problem.of(status).detail());
         }
         if (rejection != null) {
-            rejectedSignals.record(rejection, sender(context));
+            var sender = sender(context);
+            rejectedSignals.record(rejection, sender);
+            if (!sender.authenticated()) {
+                recordUnauthenticated(context, sender);
+            }
+        }
+    }
+
+    private void recordUnauthenticated(RoutingContext context, Sender sender) {
+        var source = sources.knownName(sender.sourceNames());
+        // Without configured sources, every name is valid.
+        boolean unknown = source.isEmpty() && !sources.settingsByName().isEmpty();
+        @Nullable
+        AuthenticationFailure failure =
+                unknown ? AuthenticationFailure.UNKNOWN_SOURCE : context.get(FAILURE_CONTEXT_KEY);
+        if (failure != null) {
+            rejectedSignals.recordUnauthenticated(source, failure);
         }
     }
 

@@ -1,23 +1,29 @@
 package io.incumbent.api.queue;
 
+import static io.incumbent.api.queue.SignalFilters.ANY_STATUS;
+
 import io.incumbent.api.http.JsonBody;
-import io.incumbent.api.http.JsonField;
 import io.incumbent.api.http.QueryParams;
-import io.incumbent.platform.logging.LogText;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.Retryable;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.Selection;
 import io.incumbent.webhook.operations.BatchCursor;
-import io.incumbent.webhook.operations.SignalFilter;
-import io.incumbent.webhook.operations.TimeRange;
+import io.incumbent.webhook.operations.BulkRequest;
+import io.incumbent.webhook.operations.QueueCommand;
+import io.incumbent.webhook.operations.QueueOperations.ExpectedState;
+import io.incumbent.webhook.operations.SignalChange;
+import io.incumbent.webhook.search.SignalFilter;
 import io.incumbent.webhook.signal.DeliveryStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The request records of {@link QueueResource} and {@link SignalResource}. */
+/** The request bodies of the commands for the queue. */
 final class QueueCommandRequests {
 
     private static final int MAX_REASON_LENGTH = 500;
     private static final int MAX_NAME_LENGTH = 1000;
+
+    private static final String[] BULK_FIELDS = Stream.concat(
+                    SignalFilter.FIELDS.stream(), Stream.of("dryRun", "cursor", "name", "maxCount", "reason"))
+            .toArray(String[]::new);
 
     private QueueCommandRequests() {}
 
@@ -27,117 +33,62 @@ final class QueueCommandRequests {
         static PauseRequest parse(byte[] json) {
             var body = JsonBody.parse(json, "source", "reason");
             return new PauseRequest(
-                    body.field("source").asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
-                    body.field("reason").asSingleLine(MAX_REASON_LENGTH));
+                    body.field("source").asSingleLine(QueryParams.MAX_SOURCE_LENGTH), parseReason(body));
         }
     }
 
-    /** A request to replay one batch of the completed signals in a time range. */
-    record ReplayRequest(
-            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, Optional<String> reason) {
+    /** A request to retry or delete the signal in the path. */
+    record SingleRequest(ExpectedState expected, Optional<String> reason) {
 
-        static ReplayRequest parse(byte[] json) {
-            var body = parseWithFilter(json, "completedAfter", "completedBefore", "name", "cursor", "reason");
-            var receivedAfter = body.field("receivedAfter");
-            var receivedBefore = body.field("receivedBefore");
-            var received = parseRange(receivedAfter, receivedBefore);
-            var completed = parseRange(body.field("completedAfter"), body.field("completedBefore"));
-            // A replay needs either 'completedAfter', or both 'receivedAfter' and 'receivedBefore'.
-            if (completed.after().isEmpty() && received.after().isEmpty()) {
-                throw receivedAfter.invalid("the start of the time range to replay, unless 'completedAfter' is set");
-            }
-            if (completed.after().isEmpty() && received.before().isEmpty()) {
-                throw receivedBefore.invalid("the end of the time range to replay");
-            }
-            return new ReplayRequest(
-                    parseFilter(DeliveryStatus.COMPLETED, body, received, completed),
-                    body.field("name").asSingleLine(MAX_NAME_LENGTH),
-                    parseCursor(body.field("cursor")),
-                    body.field("reason").asSingleLine(MAX_REASON_LENGTH));
+        static SingleRequest parse(byte[] json) {
+            var body = JsonBody.parse(json, "status", "attempt", "reason");
+            var status = SignalFilters.status(
+                    body, Stream.of(DeliveryStatus.values()).map(Enum::name).toList());
+            return new SingleRequest(
+                    new ExpectedState(status, body.field("attempt").asInteger(0, Integer.MAX_VALUE)),
+                    parseReason(body));
         }
     }
 
-    /** A request to delete one batch of signals, or only to count it. */
-    record BulkDeleteRequest(
-            SignalFilter filter, long maxCount, boolean dryRun, Optional<BatchCursor> cursor, Optional<String> reason) {
-
-        static BulkDeleteRequest parse(byte[] json) {
-            var body = parseWithFilter(json, "status", "changedBefore", "maxCount", "dryRun", "cursor", "reason");
-            var status = body.field("status");
-            var selected = status.asString()
-                    .flatMap(DeliveryStatus::of)
-                    .filter(value -> value != DeliveryStatus.PROCESSING && value != DeliveryStatus.DELETED)
-                    .orElseThrow(() -> status.invalid("QUEUED, FAILED, DEAD or COMPLETED"));
-            var received = parseRange(body.field("receivedAfter"), body.field("receivedBefore"));
-            var changed =
-                    new TimeRange(Optional.empty(), body.field("changedBefore").asTimestamp());
-            return new BulkDeleteRequest(
-                    parseFilter(selected, body, received, changed),
-                    body.field("maxCount").asLong(0, Integer.MAX_VALUE).orElse(Long.MAX_VALUE),
-                    body.field("dryRun").asBoolean().orElse(false),
-                    parseCursor(body.field("cursor")),
-                    body.field("reason").asSingleLine(MAX_REASON_LENGTH));
+    static BulkRequest parseBulk(byte[] json, SignalChange change, String issuedBy, Optional<String> idempotencyKey) {
+        var body = JsonBody.parse(json, BULK_FIELDS);
+        var filter = SignalFilters.parse(body, parseStatus(body, change));
+        boolean dryRun = body.field("dryRun").asBoolean().orElse(false);
+        var cursor = body.one("cursor", "the value of 'next' or 'confirmation' in a response", BatchCursor::parse);
+        // Without a confirmation, a short request must not deliver the whole history again.
+        if (change == SignalChange.REPLAY && !dryRun && cursor.isEmpty() && filter.includesAllHistory()) {
+            throw body.field("receivedAfter")
+                    .invalid("the start of the time range to replay, unless 'completedAfter', 'id', 'key', 'header'"
+                            + " or 'where' is set");
         }
+        var name = body.field("name")
+                .asSingleLine(MAX_NAME_LENGTH)
+                .map(text -> filter.source().orElse("") + "\n" + text);
+        return new BulkRequest(
+                change,
+                filter,
+                dryRun,
+                cursor,
+                // Repeating a deletion deletes nothing twice, so by default it selects the current matches again.
+                change == SignalChange.DELETE ? name : name.or(() -> Optional.of(filter.describe())),
+                idempotencyKey,
+                body.field("maxCount").asLong(0, Integer.MAX_VALUE).orElse(Long.MAX_VALUE),
+                new QueueCommand(issuedBy, parseReason(body)));
     }
 
-    /** A request to delete the signal in the path. */
-    record DeleteRequest(Optional<String> reason) {
-
-        static DeleteRequest parse(byte[] json) {
-            var body = JsonBody.parse(json, "reason");
-            return new DeleteRequest(body.field("reason").asSingleLine(MAX_REASON_LENGTH));
-        }
+    private static String parseStatus(JsonBody body, SignalChange change) {
+        var allowed = switch (change) {
+            case RETRY -> List.of("DEAD", "FAILED");
+            case REPLAY -> List.of("COMPLETED", "DEAD", "FAILED", ANY_STATUS);
+            case DELETE -> List.of("QUEUED", "FAILED", "DEAD", "COMPLETED", ANY_STATUS);
+        };
+        var status = SignalFilters.status(body, allowed);
+        return change == SignalChange.REPLAY
+                ? status.orElse("COMPLETED")
+                : status.orElseThrow(() -> body.field("status").invalid(SignalFilters.describe(allowed)));
     }
 
-    /** A request to retry all signals that match a filter. */
-    record BulkRetryRequest(Selection selection) {
-
-        static BulkRetryRequest parse(byte[] json) {
-            var body = parseWithFilter(json, "status", "attemptedBefore");
-            var status = body.field("status");
-            return new BulkRetryRequest(new Selection(
-                    status.asString()
-                            .flatMap(BulkRetryRequest::parseStatus)
-                            .orElseThrow(() -> status.invalid("DEAD or FAILED")),
-                    body.field("source").asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
-                    body.field("error").asSingleLine(LogText.MAX_DETAIL_LENGTH),
-                    body.field("exactError").asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
-                    body.field("receivedAfter").asTimestamp(),
-                    body.field("receivedBefore").asTimestamp(),
-                    body.field("attemptedBefore").asTimestamp()));
-        }
-
-        private static Optional<Retryable> parseStatus(String name) {
-            return Stream.of(Retryable.values())
-                    .filter(status -> status.name().equals(name))
-                    .findFirst();
-        }
-    }
-
-    /** Parses a body that has the fields of a filter, and the given ones. */
-    private static JsonBody parseWithFilter(byte[] json, String... fields) {
-        var filter = Stream.of("source", "error", "exactError", "receivedAfter", "receivedBefore");
-        return JsonBody.parse(json, Stream.concat(filter, Stream.of(fields)).toArray(String[]::new));
-    }
-
-    private static SignalFilter parseFilter(
-            DeliveryStatus status, JsonBody body, TimeRange received, TimeRange changed) {
-        return new SignalFilter(
-                status,
-                body.field("source").asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
-                body.field("error").asSingleLine(LogText.MAX_DETAIL_LENGTH),
-                body.field("exactError").asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
-                received,
-                changed);
-    }
-
-    private static TimeRange parseRange(JsonField after, JsonField before) {
-        return new TimeRange(after.asTimestamp(), before.asTimestamp());
-    }
-
-    private static Optional<BatchCursor> parseCursor(JsonField cursor) {
-        return cursor.asString()
-                .map(text -> BatchCursor.parse(text)
-                        .orElseThrow(() -> cursor.invalid("the value of 'next' in the previous response")));
+    private static Optional<String> parseReason(JsonBody body) {
+        return body.field("reason").asSingleLine(MAX_REASON_LENGTH);
     }
 }

@@ -1,19 +1,20 @@
 package io.incumbent.api.queue;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.incumbent.api.access.CallerDescriber;
 import io.incumbent.api.body.RequestBodies;
 import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.http.QueryParams;
 import io.incumbent.api.http.RequestQuota;
-import io.incumbent.api.queue.QueueCommandRequests.BulkRetryRequest;
-import io.incumbent.api.queue.QueueCommandRequests.DeleteRequest;
-import io.incumbent.webhook.dispatch.queue.ManualRetry;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.RetryResult;
+import io.incumbent.api.queue.QueueCommandRequests.SingleRequest;
 import io.incumbent.webhook.operations.QueueCommand;
 import io.incumbent.webhook.operations.QueueOperations;
-import io.incumbent.webhook.query.SignalQueries;
+import io.incumbent.webhook.operations.QueueOperations.ChangeResult;
+import io.incumbent.webhook.operations.SignalChange;
+import io.incumbent.webhook.search.SignalSearch;
 import io.incumbent.webhook.signal.DeliveryStatus;
+import io.quarkus.runtime.annotations.RegisterForReflection;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
@@ -38,29 +39,31 @@ import java.util.UUID;
 @RunOnVirtualThread
 class SignalResource {
 
-    /** Limits the size of one bulk retry, so that its statement does not hold row locks for long. */
-    private static final int MAX_RETRY_BATCH_SIZE = 1000;
+    /** @param more whether a caller that does not use the cursor should repeat its request */
+    @RegisterForReflection
+    record Retried(
+            long retried, boolean more, @JsonUnwrapped BulkSteps.Response batch) {}
 
     private static final Duration MAX_WAIT_FOR_MEMORY = Duration.ofSeconds(2);
 
     /** Limits the bodies being returned to 1/16 of the heap, because a response needs several times a body's size. */
     private final RequestQuota bodyBytes = new RequestQuota(/* heapBytesPerUnit= */ 16);
 
-    private final SignalQueries signals;
-    private final ManualRetry manualRetry;
+    private final SignalSearch signals;
     private final QueueOperations operations;
+    private final BulkSteps bulkSteps;
     private final CallerDescriber callerDescriber;
     private final RequestBodies bodies;
 
     SignalResource(
-            SignalQueries signals,
-            ManualRetry manualRetry,
+            SignalSearch signals,
             QueueOperations operations,
+            BulkSteps bulkSteps,
             CallerDescriber callerDescriber,
             RequestBodies bodies) {
         this.signals = signals;
-        this.manualRetry = manualRetry;
         this.operations = operations;
+        this.bulkSteps = bulkSteps;
         this.callerDescriber = callerDescriber;
         this.bodies = bodies;
     }
@@ -71,10 +74,7 @@ class SignalResource {
      * @throws ProblemException with status 404 if the text is not a signal ID
      */
     static UUID parseId(String text) {
-        if (!QueryParams.UUID_PATTERN.matcher(text).matches()) {
-            throw new ProblemException(Problem.noSuchSignal());
-        }
-        return UUID.fromString(text);
+        return QueryParams.parseUuid(text).orElseThrow(() -> new ProblemException(Problem.noSuchSignal()));
     }
 
     static Response statusResponse(UUID signal, DeliveryStatus status) {
@@ -83,7 +83,7 @@ class SignalResource {
 
     @GET
     @Path("{id}")
-    public SignalQueries.Details signal(@PathParam("id") String id, @Context RoutingContext context)
+    public SignalSearch.Details signal(@PathParam("id") String id, @Context RoutingContext context)
             throws InterruptedException {
         var responseEnded = RequestQuota.whenResponseEnds(context);
         var signal = parseId(id);
@@ -91,53 +91,68 @@ class SignalResource {
         return signals.findById(signal).orElseThrow(() -> new ProblemException(Problem.noSuchSignal()));
     }
 
+    /** The body is untrusted, so a browser must never render it. */
     @GET
-    public Response signals(@Context UriInfo uri) {
+    @Path("{id}/body")
+    @Produces(MediaType.WILDCARD)
+    public Response body(@PathParam("id") String id, @Context RoutingContext context) throws InterruptedException {
+        return Response.ok(signal(id, context).rawBody(), MediaType.APPLICATION_OCTET_STREAM)
+                .header("Content-Disposition", "attachment")
+                .header("X-Content-Type-Options", "nosniff")
+                .build();
+    }
+
+    @GET
+    public SignalSearch.Page signals(@Context UriInfo uri) {
         var params = new QueryParams(uri);
-        var filter = new SignalQueries.Filter(params.status(), params.source(), params.key(), params.cursor());
-        return params.page(
-                "signals",
-                limit -> signals.findNewest(filter, limit),
-                last -> last.id().toString());
+        return signals.find(SignalFilters.parse(params), params.cursor(), params.limit());
     }
 
     @POST
     @Path("{id}/retry")
-    public Response retry(@PathParam("id") String id, @Context HttpServerRequest request) throws SQLException {
+    public Response retry(@PathParam("id") String id, @Context HttpServerRequest request)
+            throws SQLException, InterruptedException {
+        var body = bodies.readOptional(request, SingleRequest::parse);
         var signal = parseId(id);
-        return switch (manualRetry.retry(signal, callerDescriber.describe(request))) {
-            case RetryResult.Queued() -> statusResponse(signal, DeliveryStatus.QUEUED);
-            case RetryResult.NotRetryable(var status) ->
-                conflict("The signal is %s. Only DEAD, FAILED or COMPLETED signals can be retried.".formatted(status));
-            case RetryResult.NotFound() -> Problem.noSuchSignal().toResponse();
-        };
+        var command = new QueueCommand(callerDescriber.describe(request), body.reason());
+        return toResponse(operations.retry(signal, body.expected(), command), signal, DeliveryStatus.QUEUED);
     }
 
     @POST
     @Path("{id}/delete")
     public Response delete(@PathParam("id") String id, @Context HttpServerRequest request)
             throws SQLException, InterruptedException {
-        var body = bodies.readOptional(request, DeleteRequest::parse);
+        var body = bodies.readOptional(request, SingleRequest::parse);
         var signal = parseId(id);
-        return switch (operations.delete(signal, new QueueCommand(callerDescriber.describe(request), body.reason()))) {
-            case DELETED -> statusResponse(signal, DeliveryStatus.DELETED);
-            case IN_PROGRESS ->
-                conflict("The signal is being delivered. Pause its source, and delete it once the attempt has ended.");
-            case NOT_FOUND -> Problem.noSuchSignal().toResponse();
-        };
+        var command = new QueueCommand(callerDescriber.describe(request), body.reason());
+        return toResponse(operations.delete(signal, body.expected(), command), signal, DeliveryStatus.DELETED);
     }
 
-    private static Response conflict(String detail) {
-        return Problem.of(409, "not-waiting", detail).toResponse();
+    private static Response toResponse(ChangeResult result, UUID signal, DeliveryStatus newStatus) {
+        return switch (result) {
+            case ChangeResult.Changed() -> statusResponse(signal, newStatus);
+            case ChangeResult.NotFound() -> Problem.noSuchSignal().toResponse();
+            case ChangeResult.Left(var status) -> {
+                var detail = "The signal was left unchanged, because it is %s (%s)."
+                        .formatted(status, SignalChange.reasonForLeaving(status));
+                var hint = newStatus == DeliveryStatus.DELETED && status.equals("PROCESSING")
+                        ? " Pause its source, and delete it once the attempt has ended."
+                        : "";
+                yield Problem.of(409, "not-waiting", detail + hint).toResponse();
+            }
+        };
     }
 
     @POST
     @Path("retry")
     @Consumes(MediaType.APPLICATION_JSON)
-    public Response retrySelected(@Context HttpServerRequest request) throws SQLException, InterruptedException {
-        var body = bodies.read(request, BulkRetryRequest::parse);
-        var result = manualRetry.retry(body.selection(), MAX_RETRY_BATCH_SIZE, callerDescriber.describe(request));
-        return Response.ok(Map.of("retried", result.retried(), "more", result.more()))
-                .build();
+    public Retried retrySelected(@Context HttpServerRequest request) throws SQLException, InterruptedException {
+        var batch = bulkSteps.step(SignalChange.RETRY, request);
+        // Other signals may have come to match since an earlier request made the selection.
+        boolean mayHaveNewMatches = batch.continuedFrom().isPresent() && batch.total() > 0;
+        return new Retried(
+                batch.changedBefore().isPresent() ? 0 : batch.count(), // Only a dry run has this field.
+                batch.next().isPresent() || mayHaveNewMatches,
+                batch);
     }
 }

@@ -1,5 +1,5 @@
 /**
  * The HTTP endpoints of the signal queue. {@code WorkerResource} serves pull workers, and
- * {@code SignalResource} serves queries and manual retries.
+ * {@code SignalResource} and {@code QueueResource} serve searches and operator commands.
  */
 package io.incumbent.api.queue;

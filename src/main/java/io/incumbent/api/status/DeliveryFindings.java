@@ -20,9 +20,14 @@ public final class DeliveryFindings {
         if (!deliveries.pauses().isEmpty()) {
             var pauses =
                     deliveries.pauses().stream().map(DeliveryFindings::describe).collect(joining(", "));
+            // The pause of all sources has to end first, and leaves the others in place.
+            var option = deliveries.pauses().stream()
+                            .allMatch(pause -> pause.source().isPresent())
+                    ? " --source " + deliveries.pauses().getFirst().source().orElseThrow()
+                    : "";
             findings.add(Finding.of("Delivery is paused for %s.".formatted(pauses))
                     .withLabel("delivery paused")
-                    .withAction("Run 'incumbent queue resume' when the target is ready."));
+                    .withAction("Run 'incumbent queue resume%s' when the target is ready.".formatted(option)));
         }
         if (deliveries.failing()) {
             var reason = "Every recent delivery has failed.";

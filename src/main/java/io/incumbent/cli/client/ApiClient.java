@@ -7,6 +7,8 @@ import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.cli.http.HttpResult;
 import io.incumbent.cli.http.InstanceTls;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Calls the HTTP API of one instance. It reports a connection failure or an error response as a {@link CommandFailure}.
@@ -152,11 +155,31 @@ public final class ApiClient implements ElectionSource {
     }
 
     public JsonNode get(String path, Map<String, String> parameters) {
-        var query = parameters.entrySet().stream()
-                .map(parameter -> parameter.getKey() + "=" + encode(parameter.getValue()))
+        var fields = JsonNodeFactory.instance.objectNode();
+        parameters.forEach(fields::put);
+        return get(path, fields);
+    }
+
+    /** Sends each field as a query parameter, which is repeated for the elements of an array. */
+    public JsonNode get(String path, ObjectNode parameters) {
+        var query = parameters
+                .propertyStream()
+                .flatMap(field -> (field.getValue().isArray()
+                                ? field.getValue().valueStream()
+                                : Stream.of(field.getValue()))
+                        .map(value -> field.getKey() + "=" + encode(value.asText())))
                 .collect(Collectors.joining("&"));
-        return requireSuccess(fetch(query.isEmpty() ? path : path + "?" + query))
-                .json();
+        return get(query.isEmpty() ? path : path + "?" + query).json();
+    }
+
+    public HttpResult get(String path) {
+        return requireSuccess(fetch(path));
+    }
+
+    /** Returns a response that need not be a JSON document. */
+    public String getText(String path) {
+        var response = fetch(path);
+        return (response.status() < HTTP_MULT_CHOICE ? response : requireSuccess(response)).body();
     }
 
     /** Returns the document, or empty if the instance does not provide it, for example for lack of permission. */

@@ -1,96 +1,122 @@
 package io.incumbent.cli.command;
 
+import static io.incumbent.cli.output.SignalFormatter.count;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.incumbent.cli.client.ApiClient;
 import io.incumbent.cli.client.CommandFailure;
+import io.incumbent.cli.output.SignalFormatter;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.cli.syntax.Invocation;
+import io.incumbent.cli.syntax.Options;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.webhook.operations.BatchCursor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
-/**
- * Runs a replay or a deletion one batch at a time, and reports its progress on standard error.
- *
- * @param verb the past participle for messages, such as "deleted"
- */
-record BulkOperation(Invocation invocation, ApiClient api, String path, String verb) {
+/** Runs a bulk retry or deletion one step at a time. It prints the result, and its progress on standard error. */
+record BulkOperation(SignalSelection selection, String path, Wording wording) {
+
+    static final Wording RETRY = new Wording("retry", "queued for delivery", "retried");
+    static final Wording DELETE = new Wording("delete", "deleted", "deleted");
 
     private static final int SIGNALS_PER_PROGRESS_LINE = 10_000;
 
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(200);
 
-    /** Ends the cursor once a replay has queued all signals. Sending that cursor only marks the replay finished. */
-    private static final String FINAL_CURSOR_SUFFIX = ".ffffffff-ffff-ffff-ffff-ffffffffffff";
+    /** @param field the name of the count in the JSON output */
+    record Wording(String verb, String participle, String field) {}
 
-    /** @param changedBefore the filter that limits a deletion to the signals that a dry run has counted */
-    record Result(long total, Optional<String> changedBefore) {}
+    /** @param confirmation receives the result of a dry run, and throws unless the user accepts it */
+    void run(Optional<Consumer<JsonNode>> confirmation) {
+        var request = selection.filter().put("name", selection.name());
+        request.putIfAbsent("status", request.textNode("ANY"));
+        request.setAll(selection.reason());
+        invocation().printGroup(selection.api().group());
+        selection.warnAboutUnknownSource();
 
-    /**
-     * Sends the request until the response has no next cursor. Each request after the first also carries the cursor and
-     * the {@code changedBefore} from the previous response, so a body with a cursor means that a batch has succeeded.
-     */
-    Result run(ObjectNode request) {
-        var body = request.deepCopy();
-        var key = UUID.randomUUID().toString();
-        long total = 0;
-        long earlierTotal = 0; // The share of the instance's total that earlier commands have processed.
-        try {
-            while (true) {
-                var batch = send(body, key);
-                long inBatch = batch.path("count").asLong();
-                if (batch.hasNonNull("continuedFrom")) { // An earlier command was interrupted during this replay.
-                    earlierTotal = batch.path("total").asLong() - inBatch;
-                    invocation.warn("Continuing the unfinished replay of %s, with its original time range."
-                            .formatted(
-                                    LogText.oneLine(batch.path("continuedFrom").asText())));
-                }
-                if (batch.has("changedBefore")) {
-                    body.set("changedBefore", batch.path("changedBefore"));
-                }
-                long previous = total;
-                // The instance's total also covers a batch whose response was lost, but not every response has one.
-                total = batch.has("total") ? batch.path("total").asLong() - earlierTotal : total + inBatch;
-                if (!batch.hasNonNull("next")) {
-                    return new Result(
-                            total,
-                            Optional.ofNullable(body.path("changedBefore").textValue()));
-                }
-                boolean isProgressDue = total / SIGNALS_PER_PROGRESS_LINE > previous / SIGNALS_PER_PROGRESS_LINE;
-                if (isProgressDue) {
-                    invocation.warn("%s %s so far.".formatted(count(total), verb));
-                }
-                body.set("cursor", batch.path("next"));
+        boolean dryRun = invocation().has(Options.DRY_RUN);
+        if (dryRun || confirmation.isPresent()) {
+            var preview = runSteps(request.deepCopy().put("dryRun", true));
+            if (dryRun) {
+                printPreview(preview);
+                return;
             }
-        } catch (CommandFailure e) {
-            return onInterrupted(body, total, e);
+            if (!preview.path("pending").isEmpty()) {
+                confirmation.orElseThrow().accept(preview);
+            }
+            request.set("cursor", preview.get("confirmation"));
+        }
+        printResult(runSteps(request));
+    }
+
+    /** Sends the request until the response has no next cursor, and returns the last response. */
+    private JsonNode runSteps(ObjectNode request) {
+        var key = UUID.randomUUID().toString();
+        JsonNode previous = JsonNodeFactory.instance.missingNode();
+        while (true) {
+            JsonNode batch;
+            try {
+                batch = send(request, key);
+            } catch (CommandFailure e) {
+                return onInterrupted(request, previous, e);
+            }
+            if (batch.hasNonNull("continuedFrom")) {
+                invocation()
+                        .warn("Continuing the unfinished operation of %s, with the signals that it selected then."
+                                .formatted(LogText.oneLine(
+                                        batch.path("continuedFrom").asText())));
+            }
+            if (!batch.hasNonNull("next")) {
+                return batch;
+            }
+            reportProgress(previous, batch);
+            previous = batch;
+            request.set("cursor", batch.get("next"));
         }
     }
 
-    private Result onInterrupted(ObjectNode body, long total, CommandFailure failure) {
+    /** A step of the selection takes a few seconds or finds 10,000 signals, so each of them gets a line. */
+    private void reportProgress(JsonNode previous, JsonNode batch) {
+        long total = batch.path("total").asLong();
+        long pending = SignalFormatter.sum(batch.path("pending"));
+        if (total == 0 && !isLast(batch.path("next"))) {
+            invocation().warn("%s selected so far.".formatted(count(pending)));
+        } else if (total / SIGNALS_PER_PROGRESS_LINE > previous.path("total").asLong() / SIGNALS_PER_PROGRESS_LINE) {
+            invocation().warn("%s %s so far, %d remaining.".formatted(count(total), wording.participle(), pending));
+        }
+    }
+
+    private JsonNode onInterrupted(ObjectNode request, JsonNode previous, CommandFailure failure) {
         boolean outcomeUnknown = failure.exitCode() == ExitCode.IN_PROGRESS;
-        if (body.has("dryRun")) {
+        if (request.has("dryRun")) {
             throw outcomeUnknown
                     ? new CommandFailure(
-                            ExitCode.FAILURE, "Cannot count the signals, so nothing was deleted. " + failure.reason())
+                            ExitCode.FAILURE, "Cannot select the signals, so nothing was changed. " + failure.reason())
                     : failure;
         }
-        if (body.path("cursor").asText().endsWith(FINAL_CURSOR_SUFFIX)) {
-            invocation.warn("All signals are queued, but the replay may still be recorded as unfinished."
-                    + " Do not repeat the command.");
-            return new Result(total, Optional.empty());
+        if (isLast(request.path("cursor"))) {
+            invocation()
+                    .warn("All signals are queued, but the replay may still be recorded as unfinished."
+                            + " Do not repeat the command.");
+            return previous;
         }
-        boolean mayHaveChangedSignals = outcomeUnknown || body.has("cursor");
-        if (mayHaveChangedSignals) {
-            invocation.warn(
-                    "Interrupted with at least %s %s. Repeat the command to continue.".formatted(count(total), verb));
+        if (outcomeUnknown || !previous.isMissingNode()) {
+            invocation()
+                    .warn("Interrupted with at least %s %s. Repeat the command to continue."
+                            .formatted(count(previous.path("total").asLong()), wording.participle()));
         }
         throw failure;
+    }
+
+    private static boolean isLast(JsonNode cursor) {
+        return BatchCursor.parse(cursor.asText()).filter(BatchCursor::last).isPresent();
     }
 
     /** Repeats a request whose response was lost. The cursor and the idempotency key make that safe. */
@@ -98,14 +124,10 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
         Optional<CommandFailure> lostResponse = Optional.empty();
         for (int attempt = 1; ; attempt++) {
             try {
-                var batch = api.post(path, Map.of("Idempotency-Key", key), body).json();
-                if (lostResponse.isPresent() && !body.has("dryRun")) {
-                    // The lost batch goes uncounted if a proxy drops the key.
-                    invocation.warn("A response was lost, so the count may be too low. No signal was affected twice.");
-                    // The instance may have mistaken the lost request for an earlier, interrupted command.
-                    ((ObjectNode) batch).remove("continuedFrom");
-                }
-                return batch;
+                return selection
+                        .api()
+                        .post(path, Map.of("Idempotency-Key", key), body)
+                        .json();
             } catch (CommandFailure e) {
                 // IN_PROGRESS means that the response was lost. That failure takes precedence over later ones, because
                 // the request may have taken effect even if its retry is rejected.
@@ -120,16 +142,35 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
         }
     }
 
-    /** Describes the result of {@link #run} in one line. */
-    String describe(long total) {
-        return describe(total, verb) + System.lineSeparator();
+    private void printPreview(JsonNode preview) {
+        var pending = preview.path("pending");
+        var json = JsonNodeFactory.instance.objectNode().put("count", SignalFormatter.sum(pending));
+        json.set("statuses", pending);
+        json.set("left", preview.get("left"));
+        json.set("sample", preview.get("sample"));
+        var summary = "Would %s %s.%n".formatted(wording.verb(), SignalFormatter.count(pending))
+                + SignalFormatter.left(preview.path("left"));
+        invocation().print(json, summary + SignalFormatter.sample(preview));
     }
 
-    static String describe(long total, String verb) {
-        return total == 0 ? "No signals match the filters." : "%s %s.".formatted(count(total), verb);
+    private void printResult(JsonNode batch) {
+        long total = batch.path("total").asLong();
+        var json = JsonNodeFactory.instance.objectNode().put(wording.field(), total);
+        if (wording.equals(RETRY)) {
+            json.put("more", false);
+        }
+        json.set("left", batch.get("left"));
+        var left = batch.path("left");
+        invocation()
+                .print(
+                        json,
+                        total == 0 && left.isEmpty()
+                                ? "No signals match the filters." + System.lineSeparator()
+                                : "%s %s.%n".formatted(count(total), wording.participle())
+                                        + SignalFormatter.left(left));
     }
 
-    static String count(long signals) {
-        return signals + (signals == 1 ? " signal" : " signals");
+    private Invocation invocation() {
+        return selection.invocation();
     }
 }

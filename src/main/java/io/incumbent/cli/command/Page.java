@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Handles the filters and the pagination of {@code history}, {@code runs} and {@code signals}. */
+/** Handles the filters and the pagination of lists. */
 final class Page {
 
     private Page() {}

@@ -2,8 +2,7 @@ package io.incumbent.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.cli.client.ApiClient;
 import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.output.SignalFormatter;
@@ -18,6 +17,7 @@ import java.io.InputStreamReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Implements {@code incumbent queue} and its actions. Confirmations are read from {@code in}. */
 public record QueueCommands(Invocation invocation, ApiClient api, InputStream in) {
@@ -52,57 +52,50 @@ public record QueueCommands(Invocation invocation, ApiClient api, InputStream in
                     "'queue %s' takes no argument. To name a source, use --source.".formatted(action));
         }
         invocation.printGroup(api.group());
-        new SignalSelection(invocation, api).warnAboutUnknownSource();
-        var body = withReason(JsonNodeFactory.instance.objectNode());
+        var selection = new SignalSelection(invocation, api, Optional.empty());
+        selection.warnAboutUnknownSource();
+        var body = selection.reason();
         invocation.option(Options.SOURCE, String.class).ifPresent(source -> body.put("source", source));
         var state = api.post("/queue/" + action, body).json();
         invocation.print(state, SignalFormatter.pauses(state.path("pauses")));
+        if (action.equals("resume")
+                && !body.has("source")
+                && !state.path("pauses").isEmpty()) {
+            invocation.warn("The pauses of single sources remain. To end one, add --source.");
+        }
         return ExitCode.SUCCESS;
     }
 
     private void rejectDeleteOptions(String command) {
         invocation.reject(command, SignalSelection.BULK_FILTERS);
-        invocation.reject(command, List.of(Options.KEY, Options.YES));
+        invocation.reject(command, List.of(Options.KEY, Options.YES, Options.DRY_RUN));
     }
 
     private int delete() {
-        var selection = new SignalSelection(invocation, api);
-        var id = selection.single(invocation.argument(1));
+        var selection = new SignalSelection(invocation, api, invocation.argument(1));
+        var id = selection.single();
         if (id.isPresent()) {
             var path = selection.path(id.get()) + "/delete";
             invocation.printGroup(api.group());
-            var response = api.post(path, withReason(JsonNodeFactory.instance.objectNode()));
+            var response = api.post(path, selection.reason());
             invocation.print(response.body(), "Signal %s deleted.%n".formatted(LogText.oneLine(id.get())));
             return ExitCode.SUCCESS;
         }
-        if (!invocation.has(Options.STATUS)) {
-            throw invocation.usageError("Specify a signal ID or --key, or --status to delete in bulk.");
+        if (!invocation.has(Options.STATUS) && !selection.namesEventsOrPeriod()) {
+            throw invocation.usageError(
+                    "Specify a signal ID or --key, or --status, --where, --header or a time range.");
         }
-
-        var request = withReason(selection.filterUntilNow());
-        invocation.printGroup(api.group());
-        selection.warnAboutUnknownSource();
-        var deletion = new BulkOperation(invocation, api, "/queue/delete", "deleted");
-        var approved = invocation.has(Options.YES) ? Optional.of(request) : countAndConfirm(request);
-        long total = approved.isPresent() ? deletion.run(approved.get()).total() : 0;
-        invocation.print(JsonNodeFactory.instance.objectNode().put("deleted", total), deletion.describe(total));
+        Optional<Consumer<JsonNode>> confirmation =
+                invocation.has(Options.YES) ? Optional.empty() : Optional.of(this::requireConfirmation);
+        new BulkOperation(selection, "/queue/delete", BulkOperation.DELETE).run(confirmation);
         return ExitCode.SUCCESS;
     }
 
-    /** Returns the request that deletes only the signals that the user has confirmed, or empty if none match. */
-    private Optional<ObjectNode> countAndConfirm(ObjectNode request) {
-        var counting = new BulkOperation(invocation, api, "/queue/delete", "counted");
-        var dryRun = request.deepCopy().put("dryRun", true);
-        var count = counting.run(dryRun);
-        if (count.total() <= 0) {
-            return Optional.empty();
-        }
-        if (!confirm("Permanently delete %s? [y/N] ".formatted(BulkOperation.count(count.total())))) {
+    private void requireConfirmation(JsonNode preview) {
+        var question = "Permanently delete %s? [y/N] ".formatted(SignalFormatter.count(preview.path("pending")));
+        if (!confirm(SignalFormatter.sample(preview) + question)) {
             throw new CommandFailure(ExitCode.FAILURE, "Nothing was deleted. To delete without a prompt, use --yes.");
         }
-        return Optional.of(request.deepCopy()
-                .put("changedBefore", count.changedBefore().orElseThrow())
-                .put("maxCount", count.total()));
     }
 
     private boolean confirm(String question) {
@@ -115,10 +108,5 @@ public record QueueCommands(Invocation invocation, ApiClient api, InputStream in
         } catch (IOException _) {
             return false;
         }
-    }
-
-    private ObjectNode withReason(ObjectNode body) {
-        invocation.option(Options.REASON, String.class).ifPresent(reason -> body.put("reason", reason));
-        return body;
     }
 }

@@ -1,118 +1,135 @@
 package io.incumbent.cli.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.cli.client.ApiClient;
-import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.output.SignalFormatter;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.cli.syntax.Invocation;
 import io.incumbent.cli.syntax.Options;
 import io.incumbent.platform.logging.LogText;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** Implements the commands that inspect and retry signals. */
 public record SignalCommands(Invocation invocation, ApiClient api) {
 
-    private static final List<String> LIST_OPTIONS =
-            List.of(Options.STATUS, Options.SOURCE, Options.KEY, Options.LIMIT, Options.CURSOR);
-
     public int signals() {
-        var id = invocation.argument();
-        if (id.isPresent()) {
-            invocation.reject("a signal ID", LIST_OPTIONS);
-            var signal = api.get(selection().path(id.get()), Map.of());
-            invocation.printGroupOfList(api.group());
-            invocation.print(signal, SignalFormatter.details(signal));
+        var selection = selection();
+        if (selection.id().isPresent()) {
+            invocation.reject("a signal ID", SignalSelection.FILTERS);
+            invocation.reject("a signal ID", List.of(Options.COUNT, Options.LIMIT, Options.CURSOR));
+            show(selection.path(selection.id().get()));
+        } else if (invocation.has(Options.COUNT)) {
+            invocation.reject(Options.COUNT, List.of(Options.LIMIT, Options.CURSOR));
+            count(selection);
         } else {
-            selection().warnAboutUnknownSource();
-            var page = api.get("/signals", Page.parameters(invocation, LIST_OPTIONS));
-            invocation.printGroupOfList(api.group());
-            Page.print(invocation, page, SignalFormatter.list(page));
+            list(selection);
         }
         return ExitCode.SUCCESS;
+    }
+
+    /** Prints the body as the instance returns it, because parsing would round numbers and drop repeated fields. */
+    private void show(String path) {
+        var response = api.get(path);
+        invocation.printGroupOfList(api.group());
+        var signal = response.json();
+        Optional<String> jsonBody = invocation.wantsJson() || signal.has("bodyBase64")
+                ? Optional.empty()
+                : Optional.of(api.getText(path + "/body"));
+        invocation.print(response.body(), SignalFormatter.details(signal, jsonBody));
+    }
+
+    /** The instance interrupts a long search, so one page can take several requests. */
+    private void list(SignalSelection selection) {
+        int limit = invocation.option(Options.LIMIT, Integer.class).orElse(Options.DEFAULT_LIMIT);
+        var query = JsonNodeFactory.instance.objectNode().put("limit", limit);
+        query.setAll(selection.filter());
+        invocation.option(Options.CURSOR, String.class).ifPresent(cursor -> query.put("cursor", cursor));
+        selection.warnAboutUnknownSource();
+        var page = JsonNodeFactory.instance.objectNode();
+        var signals = page.putArray("signals");
+        while (true) {
+            var part = api.get("/signals", query);
+            part.path("signals").forEach(signals::add);
+            page.set("next", part.get("next"));
+            if (!page.hasNonNull("next") || signals.size() >= limit) {
+                break;
+            }
+            reportSearch(signals.size());
+            query.put("limit", limit - signals.size()).set("cursor", page.get("next"));
+        }
+        invocation.printGroupOfList(api.group());
+        Page.print(invocation, page, SignalFormatter.list(signals));
+    }
+
+    private void count(SignalSelection selection) {
+        var query = selection.filter();
+        selection.warnAboutUnknownSource();
+        var result = JsonNodeFactory.instance.objectNode().put("count", 0L);
+        var statuses = result.putObject("statuses");
+        while (true) {
+            JsonNode part = api.get("/queue/count", query);
+            result.put(
+                    "count", result.path("count").asLong() + part.path("count").asLong());
+            part.path("statuses")
+                    .forEachEntry((status, count) ->
+                            statuses.put(status, statuses.path(status).asLong() + count.asLong()));
+            if (!part.hasNonNull("next")) {
+                break;
+            }
+            reportSearch(result.path("count").asLong());
+            query.set("cursor", part.get("next"));
+        }
+        invocation.printGroup(api.group());
+        invocation.print(result, SignalFormatter.count(statuses) + "." + System.lineSeparator());
+    }
+
+    private void reportSearch(long found) {
+        invocation.warn("Still searching. Found %s so far.".formatted(SignalFormatter.count(found)));
     }
 
     public int retry() {
-        var id = selection().single(invocation.argument());
-        var status = invocation.option(Options.STATUS, String.class);
+        var selection = selection();
+        var id = selection.single();
         if (id.isPresent()) {
-            retryOne(id.get());
-        } else if (status.isEmpty()) {
-            throw invocation.usageError("Specify a signal ID or --key, or --status to retry in bulk.");
-        } else if (status.get().equals("COMPLETED")) {
-            replayCompleted();
-        } else {
-            retryMatching();
+            retryOne(selection, id.get());
+            return ExitCode.SUCCESS;
         }
+        var status = invocation.option(Options.STATUS, String.class);
+        boolean includesCompleted = status.orElse("COMPLETED").equals("COMPLETED");
+        if (includesCompleted && !selection.namesEventsOrPeriod()) {
+            throw invocation.usageError(
+                    status.isEmpty()
+                            ? "Specify a signal ID or --key, or --status, --where, --header or a time range."
+                            : "Replaying completed signals requires a time range or their content."
+                                    + " Add --completed-after, --received-after, --where or --header.");
+        }
+        var path = includesCompleted ? "/queue/replay" : "/signals/retry";
+        new BulkOperation(selection, path, BulkOperation.RETRY).run(Optional.empty());
         return ExitCode.SUCCESS;
     }
 
-    private void replayCompleted() {
-        if (!invocation.has(Options.COMPLETED_AFTER) && !invocation.has(Options.RECEIVED_AFTER)) {
-            throw invocation.usageError(
-                    "Replaying completed signals requires a time range. Add --completed-after or --received-after.");
-        }
-        // The name lets the instance continue an interrupted replay if the same command is repeated.
-        var request = selection().filterUntilNow().put("name", selection().filterText());
-        request.remove("status");
+    private void retryOne(SignalSelection selection, String id) {
+        var path = selection.path(id);
         invocation.printGroup(api.group());
-        selection().warnAboutUnknownSource();
-        var replay = new BulkOperation(invocation, api, "/queue/replay", "queued for replay");
-        long total = replay.run(request).total();
-        invocation.print(newObject().put("retried", total).put("more", false), replay.describe(total));
-    }
-
-    private void retryOne(String id) {
-        var path = selection().path(id);
-        invocation.printGroup(api.group());
-        boolean wasCompleted = api.find(path)
-                .filter(signal -> signal.path("status").asText().equals("COMPLETED"))
-                .isPresent();
-        var response = api.post(path + "/retry", newObject());
+        var body = selection.reason();
+        // The message describes this state, so the retry must not apply to another one.
+        api.find(path)
+                .ifPresent(signal -> body.put("status", signal.path("status").asText()));
+        boolean wasCompleted = body.path("status").asText().equals("COMPLETED");
+        var response = api.post(path + "/retry", body);
         var message = "Signal " + LogText.oneLine(id)
                 + (wasCompleted
                         ? " was already completed. It is queued and will be delivered again."
-                        : " queued for immediate retry.");
+                        : " queued for delivery.");
         if (wasCompleted && invocation.wantsJson()) {
             invocation.warn(message);
         }
         invocation.print(response.body(), message + System.lineSeparator());
     }
 
-    private void retryMatching() {
-        invocation.reject("a status other than COMPLETED", List.of(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE));
-        invocation.printGroup(api.group());
-        selection().warnAboutUnknownSource();
-        var filter = selection().filter();
-        // A retried signal may fail again while this runs, so later batches select only attempts from before the start.
-        // Get that time from the instance, because this host's clock may be far from the database's.
-        var startedAt = api.get("/queue", Map.of()).path("asOf").asText();
-        var verb = "queued for immediate retry";
-        long total = 0;
-        try {
-            for (boolean more = true; more; ) {
-                var batch = api.post("/signals/retry", filter).json();
-                total += batch.path("retried").asLong();
-                more = batch.path("more").asBoolean();
-                filter.put("attemptedBefore", startedAt);
-            }
-        } catch (CommandFailure e) {
-            if (total > 0) {
-                invocation.warn(BulkOperation.describe(total, verb) + " Repeat the command to retry the rest.");
-            }
-            throw e;
-        }
-        var summary = BulkOperation.describe(total, verb) + System.lineSeparator();
-        invocation.print(newObject().put("retried", total).put("more", false), summary);
-    }
-
     private SignalSelection selection() {
-        return new SignalSelection(invocation, api);
-    }
-
-    private static ObjectNode newObject() {
-        return JsonNodeFactory.instance.objectNode();
+        return new SignalSelection(invocation, api, invocation.argument());
     }
 }

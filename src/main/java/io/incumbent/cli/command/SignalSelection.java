@@ -1,5 +1,8 @@
 package io.incumbent.cli.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,52 +11,51 @@ import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.cli.syntax.Invocation;
 import io.incumbent.cli.syntax.Options;
+import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.logging.LogText;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Determines which signals the arguments of {@code retry} or {@code queue delete} refer to. */
-record SignalSelection(Invocation invocation, ApiClient api) {
+/**
+ * Determines which signals the arguments of {@code signals}, {@code retry} or {@code queue delete} refer to.
+ *
+ * @param id the signal ID on the command line
+ */
+record SignalSelection(Invocation invocation, ApiClient api, Optional<String> id) {
 
-    /** Maps each filter of a bulk operation to its field in the request. */
-    private static final Map<String, String> FILTERS = Map.of(
-            Options.STATUS, "status",
-            Options.SOURCE, "source",
-            Options.ERROR, "error",
-            Options.EXACT_ERROR, "exactError",
-            Options.COMPLETED_AFTER, "completedAfter",
-            Options.COMPLETED_BEFORE, "completedBefore",
-            Options.RECEIVED_AFTER, "receivedAfter",
-            Options.RECEIVED_BEFORE, "receivedBefore");
-
-    /** The filters that apply only to bulk operations: all except {@code --source}, which can also qualify a key. */
+    /** The filters other than {@code --key} and {@code --source}, which together name one signal. */
     static final List<String> BULK_FILTERS = List.of(
-            Options.COMPLETED_AFTER,
-            Options.COMPLETED_BEFORE,
+            Options.STATUS,
+            Options.WHERE,
+            Options.HEADER,
             Options.ERROR,
             Options.EXACT_ERROR,
             Options.RECEIVED_AFTER,
             Options.RECEIVED_BEFORE,
-            Options.STATUS);
+            Options.COMPLETED_AFTER,
+            Options.COMPLETED_BEFORE);
 
-    /** Returns the given ID, or the ID of the signal that {@code --key} names. Returns empty if there is neither. */
-    Optional<String> single(Optional<String> id) {
-        if (id.isPresent()) {
-            invocation.reject("a signal ID", BULK_FILTERS);
-            invocation.reject("a signal ID", List.of(Options.KEY, Options.SOURCE));
-            return id;
+    static final List<String> FILTERS = Stream.concat(BULK_FILTERS.stream(), Stream.of(Options.SOURCE, Options.KEY))
+            .toList();
+
+    private static final Pattern WORD_START = Pattern.compile("-(.)");
+
+    /** Returns the ID if the arguments name one signal, and set no further condition. */
+    Optional<String> single() {
+        if (invocation.has(Options.DRY_RUN) || hasAny(id.isPresent() ? FILTERS : BULK_FILTERS)) {
+            return Optional.empty();
         }
-        return invocation.option(Options.KEY, String.class).map(this::findByKey);
+        return id.or(() -> invocation.option(Options.KEY, String.class).map(this::findByKey));
     }
 
     private String findByKey(String key) {
-        invocation.reject(Options.KEY, BULK_FILTERS);
         warnAboutUnknownSource();
-        var signals = api.get("/signals", Page.parameters(invocation, List.of(Options.KEY, Options.SOURCE)))
-                .path("signals");
+        var signals = api.get("/signals", filter().put("limit", 2)).path("signals");
         if (signals.size() == 1) {
             return signals.path(0).path("id").asText();
         }
@@ -63,48 +65,61 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         throw new CommandFailure(ExitCode.FAILURE, problem.formatted(LogText.oneLine(key)));
     }
 
-    String path(String id) {
-        if (id.isBlank()) {
-            throw invocation.usageError("The signal ID is empty.");
-        }
-        return "/signals/" + ApiClient.encode(id);
+    /** Returns whether the selection is narrower than all signals of a source with some status or error. */
+    boolean namesEventsOrPeriod() {
+        return id.isPresent()
+                || hasAny(List.of(
+                        Options.KEY, Options.WHERE, Options.HEADER, Options.RECEIVED_AFTER, Options.COMPLETED_AFTER));
     }
 
+    private boolean hasAny(List<String> options) {
+        return options.stream().anyMatch(invocation::has);
+    }
+
+    String path(String signal) {
+        if (signal.isBlank()) {
+            throw invocation.usageError("The signal ID is empty.");
+        }
+        return "/signals/" + ApiClient.encode(signal);
+    }
+
+    /** Returns the filters as the fields of a request. A field has the name of its option, in camel case. */
     ObjectNode filter() {
+        requireOrder(Options.RECEIVED_AFTER, Options.RECEIVED_BEFORE);
+        requireOrder(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE);
+        if (!invocation.option(Options.STATUS, String.class).orElse("COMPLETED").equals("COMPLETED")) {
+            invocation.reject(
+                    "a status other than COMPLETED", List.of(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE));
+        }
         var filter = JsonNodeFactory.instance.objectNode();
-        FILTERS.forEach((option, field) ->
-                invocation.option(option, Object.class).ifPresent(value -> filter.put(field, value.toString())));
+        id.ifPresent(signal -> filter.put("id", signal));
+        for (var option : FILTERS) {
+            var field = WORD_START
+                    .matcher(option.substring("--".length()))
+                    .replaceAll(match -> match.group(1).toUpperCase(Locale.ROOT));
+            invocation.option(option, Object.class).ifPresent(value -> {
+                if (value instanceof List<?> values) {
+                    values.forEach(element -> filter.withArrayProperty(field).add(element.toString()));
+                } else {
+                    filter.put(field, value.toString());
+                }
+            });
+        }
         return filter;
     }
 
     /**
-     * Returns the name by which the instance continues an interrupted replay when the command is repeated. It uses the
-     * filters as typed, so that a relative time yields the same name. The source is matched separately.
+     * Returns the name by which the instance continues an interrupted operation when the command is repeated. It is
+     * derived from the filters as typed, so that a relative time yields the same name.
      */
-    String filterText() {
-        return BULK_FILTERS.stream()
+    String name() {
+        var typed = FILTERS.stream()
                 .filter(invocation::has)
-                .map(option -> option + "="
-                        + invocation
-                                .parsed()
-                                .matchedOption(option)
-                                .originalStringValues()
-                                .getLast())
-                .collect(Collectors.joining(" "));
-    }
-
-    /** Like {@link #filter}, but excludes the signals that arrive while the operation is running. */
-    ObjectNode filterUntilNow() {
-        requireOrder(Options.RECEIVED_AFTER, Options.RECEIVED_BEFORE);
-        requireOrder(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE);
-        if (invocation.has(Options.COMPLETED_AFTER)) {
-            return filter(); // The server excludes signals that complete after the replay begins.
-        }
-        var before = invocation.option(Options.RECEIVED_BEFORE, Instant.class);
-        // Use the instance's clock, because this host's clock may be far from the database's.
-        var now = Instant.parse(api.instance().leadership().path("asOf").asText());
-        var cutoff = before.filter(now::isAfter).orElse(now);
-        return filter().put("receivedBefore", cutoff.toString());
+                .flatMap(option -> invocation.parsed().matchedOption(option).originalStringValues().stream()
+                        .sorted()
+                        .map(value -> option + "=" + value));
+        var text = Stream.concat(id.stream(), typed).collect(joining("\n"));
+        return HexFormat.of().formatHex(Sha256.of(text.getBytes(UTF_8)));
     }
 
     private void requireOrder(String startOption, String endOption) {
@@ -113,6 +128,13 @@ record SignalSelection(Invocation invocation, ApiClient api) {
         if (start.isPresent() && end.isPresent() && !start.get().isBefore(end.get())) {
             throw invocation.usageError("%s must be earlier than %s.".formatted(startOption, endOption));
         }
+    }
+
+    /** Returns a request body with only the value of {@code --reason}, if there is one. */
+    ObjectNode reason() {
+        var body = JsonNodeFactory.instance.objectNode();
+        invocation.option(Options.REASON, String.class).ifPresent(reason -> body.put("reason", reason));
+        return body;
     }
 
     /** An unknown source is only a warning, because an operator may pause a source before its first webhook arrives. */

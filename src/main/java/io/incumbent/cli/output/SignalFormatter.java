@@ -10,20 +10,23 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.signal.TraceContext;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Formats signals and queue statistics as text for operators. */
 public final class SignalFormatter {
 
     private SignalFormatter() {}
 
-    public static String list(JsonNode page) {
-        var table = new TextTable("ID", "STATUS", "ATTEMPT", "SOURCE", "AGE", "KEY", "DETAIL");
-        for (var entry : page.path("signals")) {
+    public static String list(JsonNode signals) {
+        var table = new TextTable("ID", "STATUS", "ATTEMPT", "SOURCE", "TYPE", "AGE", "KEY", "DETAIL");
+        for (var entry : signals) {
             table.addRow(
                     text(entry, "id"),
                     text(entry, "status"),
                     text(entry, "attempt"),
                     text(entry, "source"),
+                    text(entry, "eventType"),
                     elapsedSince(entry, "receivedAt"),
                     text(entry, "key"),
                     text(entry, "detail"));
@@ -31,10 +34,46 @@ public final class SignalFormatter {
         return table.toString();
     }
 
-    public static String details(JsonNode signal) {
+    /** Formats the sample in the result of a dry run. Returns nothing if it is empty. */
+    public static String sample(JsonNode preview) {
+        var sample = preview.path("sample");
+        long others = sum(preview.path("pending")) - sample.size();
+        return sample.isEmpty() ? "" : list(sample) + (others > 0 ? "... and %d more%n".formatted(others) : "");
+    }
+
+    public static String count(long signals) {
+        return signals + (signals == 1 ? " signal" : " signals");
+    }
+
+    /** Formats counts by status, as in "15 signals (12 COMPLETED, 3 DEAD)". */
+    public static String count(JsonNode statuses) {
+        var parts = statuses.propertyStream()
+                .map(status -> status.getValue().asLong() + " " + LogText.oneLine(status.getKey()))
+                .collect(Collectors.joining(", ", " (", ")"));
+        return count(sum(statuses)) + (statuses.isEmpty() ? "" : parts);
+    }
+
+    public static long sum(JsonNode statuses) {
+        return statuses.valueStream().mapToLong(JsonNode::asLong).sum();
+    }
+
+    /** Explains in one line why an operation has left signals unchanged. Returns nothing if there are none. */
+    public static String left(JsonNode left) {
+        var reasons = left.valueStream()
+                .map(entry -> entry.path("count").asLong() + " " + LogText.oneLine(text(entry, "reason")))
+                .collect(Collectors.joining(", "));
+        long total = left.valueStream()
+                .mapToLong(entry -> entry.path("count").asLong())
+                .sum();
+        return left.isEmpty() ? "" : "%s left unchanged: %s.%n".formatted(count(total), reasons);
+    }
+
+    /** @param jsonBody the text of the body, unless the signal has it in Base64 */
+    public static String details(JsonNode signal, Optional<String> jsonBody) {
         var result = new TextTable("ID:", text(signal, "id"))
                 .addRow("Status:", text(signal, "status"))
                 .addRow("Source:", text(signal, "source"))
+                .addRow("Event type:", text(signal, "eventType"))
                 .addRow("Key:", text(signal, "key"))
                 .addRow("Ordering key:", text(signal, "orderingKey"))
                 .addRow("Received:", time(signal, "receivedAt") + " by " + text(signal, "receivedBy"))
@@ -56,7 +95,7 @@ public final class SignalFormatter {
             }
             result += System.lineSeparator() + attempts;
         }
-        return result + body(signal);
+        return result + body(signal, jsonBody);
     }
 
     private static String traceId(JsonNode signal) {
@@ -66,9 +105,9 @@ public final class SignalFormatter {
     }
 
     /** The body is untrusted, and could contain terminal escape sequences. */
-    private static String body(JsonNode signal) {
-        return signal.hasNonNull("body")
-                ? "%nBody:%n%s%n".formatted(LogText.oneLine(signal.path("body").toString()))
+    private static String body(JsonNode signal, Optional<String> jsonBody) {
+        return jsonBody.isPresent()
+                ? "%nBody:%n%s%n".formatted(LogText.oneLine(jsonBody.get()))
                 : "%nBody (Base64):%n%s%n".formatted(LogText.oneLine(text(signal, "bodyBase64")));
     }
 
@@ -97,18 +136,19 @@ public final class SignalFormatter {
         return text;
     }
 
-    /** Formats the rejected webhooks, followed by a blank line. Returns nothing if there are none. */
-    static String rejected(JsonNode entries) {
-        var table = new TextTable("SOURCE", "REASON", "COUNT", "FIRST", "LAST");
+    /** Formats rejected requests under a heading, followed by a blank line. Returns nothing if there are none. */
+    static String rejected(String heading, JsonNode entries) {
+        var table = new TextTable("SOURCE", "REASON", "COUNT", "FIRST", "LAST", "CAUSE");
         for (var entry : entries) {
             table.addRow(
                     text(entry, "source"),
                     text(entry, "reason"),
                     text(entry, "count"),
                     time(entry, "firstAt"),
-                    time(entry, "lastAt"));
+                    time(entry, "lastAt"),
+                    text(entry, "description"));
         }
-        return entries.isEmpty() ? "" : "Rejected webhooks:%n%s%n".formatted(table);
+        return entries.isEmpty() ? "" : "%s:%n%s%n".formatted(heading, table.render(/* fitTerminal= */ false));
     }
 
     public static String queue(JsonNode counts) {

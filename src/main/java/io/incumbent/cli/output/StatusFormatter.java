@@ -30,7 +30,10 @@ public final class StatusFormatter {
         }
         return lines
                 + System.lineSeparator()
-                + SignalFormatter.rejected(model.path("deliveries").path("rejected"))
+                + SignalFormatter.rejected(
+                        "Rejected webhooks", model.path("deliveries").path("rejected"))
+                + SignalFormatter.rejected(
+                        "Failed authentication", model.path("deliveries").path("unauthenticated"))
                 + HistoryFormatter.runs(model.path("runs"))
                 + failures(model.path("work").path("failures"));
     }

@@ -63,6 +63,17 @@ final class ArgSpecs {
                 .build();
     }
 
+    /** Creates an option that can be repeated. Its value is a list of strings. */
+    static OptionSpec repeated(String name, String label, ITypeConverter<String> converter, String description) {
+        return OptionSpec.builder(name)
+                .paramLabel(label)
+                .description(description)
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .converters(converter)
+                .build();
+    }
+
     static OptionSpec time(String name, String description) {
         return option(name, "TIME", Instant.class, OptionValues::time, description);
     }

@@ -142,31 +142,37 @@ public enum Command {
             This also ends the cooldown that 'incumbent step-down --for' started, and the backoff after failed \
             work or health checks.""", "incumbent uncordon web-1"),
     SIGNALS(Group.QUEUE, "List signals (stored webhooks), or show one of them.", """
-            Without an ID, lists the signals that match the filters, newest first. With an ID, shows that signal with \
-            its recent attempts and its body.""", """
+            Without an ID, lists the signals that match all of the filters, newest first. With an ID, shows that \
+            signal with its recent attempts and its body.
+
+            --where compares strings exactly and numbers by value. In the pointer, * stands for any element of an \
+            array. A body that is not JSON never matches.""", """
             incumbent signals --status dead --source github
+            incumbent signals --received-after 2h --where /data/object/customer=cus_007
             incumbent signals 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70"""),
     QUEUE(Group.QUEUE, "Show the queue, pause or resume delivery, or delete signals.", """
             Without an action, shows how many signals are in each state. Each count is capped at 10,000. The actions \
             require the operator role:
 
-              pause   Stop delivering signals. Webhooks are still accepted.
-              resume  End the pause of one source, or all pauses.
-              delete  Erase the signal with an ID or a key, or all signals with a
-                      status. Their keys are kept, to recognize duplicates.""", """
+              pause   Stop delivering the signals of --source, or of all sources.
+                      Webhooks are still accepted.
+              resume  End the pause of --source, or the pause of all sources. The
+                      latter leaves the pauses of single sources in place.
+              delete  Erase the signal with an ID or a key, or all signals that match
+                      the filters. Their keys are kept, to recognize duplicates.""", """
             incumbent queue
             incumbent queue pause --source shop --reason 'bad release'
-            incumbent queue delete --status dead --source shop"""),
-    RETRY(Group.QUEUE, "Queue one or many signals for immediate delivery.", """
-            With an ID or --key, retries that signal. Its status must be FAILED, DEAD (dead-lettered) or COMPLETED. A \
-            COMPLETED signal is delivered again.
+            incumbent queue delete --status dead --source shop --dry-run"""),
+    RETRY(Group.QUEUE, "Queue one or many signals for delivery.", """
+            Retries the signal with an ID or a key, or all signals that match the filters, oldest first. Their status \
+            must be FAILED, DEAD (dead-lettered) or COMPLETED. A COMPLETED signal is delivered again.
 
-            With --status, retries every signal that matches the filters, oldest first. Replaying COMPLETED signals \
-            requires the operator role, and --completed-after or --received-after. If a replay is interrupted, repeat \
-            the command.""", """
+            Filters that can match COMPLETED signals require the operator role, and must include --completed-after, \
+            --received-after, --key, --where or --header. If the command is interrupted, repeat it to continue.""", """
             incumbent retry 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70
             incumbent retry --status dead --source github --received-after 2h
-            incumbent retry --status completed --source shop --completed-after 1h"""),
+            incumbent retry --where /data/object/customer=cus_007 --dry-run
+            incumbent retry --source shop --completed-after 1h --reason 'bad release'"""),
     SMOKE_TEST(Group.OTHER, "Test a Helm release from inside the Kubernetes cluster.", """
             The Helm chart runs this command in its own pod. NAME is one of:
 

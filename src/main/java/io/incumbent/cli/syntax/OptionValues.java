@@ -15,6 +15,7 @@ import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.TypeConversionException;
 
 /** Converts option values. Each method throws a {@link TypeConversionException} that describes the valid values. */
@@ -90,6 +91,11 @@ final class OptionValues {
                 .filter(text::equalsIgnoreCase)
                 .findFirst()
                 .orElseThrow(() -> invalid(text, list(choices)));
+    }
+
+    /** Returns the text unchanged if the parser accepts it. */
+    static String validated(String text, Function<String, Optional<?>> parser, String expected) {
+        return parser.apply(text).map(_ -> text).orElseThrow(() -> invalid(text, expected));
     }
 
     /** Joins at least two choices, as in "a, b or c". */

@@ -1,6 +1,5 @@
 package io.incumbent.cli.syntax;
 
-import static io.incumbent.cli.syntax.ArgSpecs.choice;
 import static io.incumbent.cli.syntax.ArgSpecs.choiceBuilder;
 import static io.incumbent.cli.syntax.ArgSpecs.duration;
 import static io.incumbent.cli.syntax.ArgSpecs.file;
@@ -53,6 +52,10 @@ public final class Options {
     public static final String RECEIVED_BEFORE = "--received-before";
     public static final String COMPLETED_AFTER = "--completed-after";
     public static final String COMPLETED_BEFORE = "--completed-before";
+    public static final String WHERE = "--where";
+    public static final String HEADER = "--header";
+    public static final String COUNT = "--count";
+    public static final String DRY_RUN = "--dry-run";
     public static final String FORCE = "--force";
     public static final String YES = "--yes";
 
@@ -124,9 +127,9 @@ public final class Options {
             case TRANSFER -> List.of(instance(), reason(), term(), force());
             case PAUSE, RESUME, RETIRE -> List.of(reason());
             case CORDON, UNCORDON -> List.of(instance(), reason());
-            case SIGNALS -> signals();
-            case QUEUE -> queue();
-            case RETRY -> retry();
+            case SIGNALS -> SignalArguments.ofSignals();
+            case QUEUE -> SignalArguments.ofQueue();
+            case RETRY -> SignalArguments.ofRetry();
             // The command validates the name, so that its error can list the tests.
             case SMOKE_TEST -> List.of(positionals("NAME", "The test to run."));
             case COPY_TO -> List.of(positional("DIRECTORY", /* required= */ true, "The directory to write to."));
@@ -143,53 +146,6 @@ public final class Options {
                 time(TO, "Show only entries that began before this time."),
                 limit(),
                 cursor());
-    }
-
-    private static List<ArgSpec> signals() {
-        return List.of(
-                positional("ID", /* required= */ false, "The ID of the signal to show."),
-                choice(
-                        STATUS,
-                        "STATUS",
-                        "Show only signals with this status",
-                        List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD", "DELETED")),
-                text(SOURCE, "SOURCE", "Show only signals from this source."),
-                text(KEY, "KEY", "Show only signals with exactly this key."),
-                limit(),
-                cursor());
-    }
-
-    private static List<ArgSpec> queue() {
-        return List.of(
-                positional("ACTION", /* required= */ false, "pause, resume or delete."),
-                positional(1, "ID", /* required= */ false, "The ID of the signal to delete."),
-                text(SOURCE, "SOURCE", "Pause, resume or delete only this source."),
-                text(KEY, "KEY", "Delete the signal with exactly this key."),
-                choice(
-                        STATUS,
-                        "STATUS",
-                        "Delete all signals with this status",
-                        List.of("QUEUED", "FAILED", "DEAD", "COMPLETED")),
-                text(ERROR, "TEXT", "Delete only signals whose last error contains this text."),
-                text(EXACT_ERROR, "TEXT", "Delete only signals whose last error is exactly this text."),
-                time(RECEIVED_AFTER, "Delete only signals that were received at or after this time." + TIME_FORMAT),
-                time(RECEIVED_BEFORE, "Delete only signals that were received before this time."),
-                flag(YES, "Delete in bulk without asking."),
-                reason());
-    }
-
-    private static List<ArgSpec> retry() {
-        return List.of(
-                positional("ID", /* required= */ false, "The signal ID, as shown by 'incumbent signals'."),
-                text(KEY, "KEY", "Retry the signal with exactly this key, such as the provider's event ID."),
-                choice(STATUS, "STATUS", "Retry all signals with this status", List.of("DEAD", "FAILED", "COMPLETED")),
-                text(SOURCE, "SOURCE", "Retry only signals from this source."),
-                text(ERROR, "TEXT", "Retry only signals whose last error contains this text."),
-                text(EXACT_ERROR, "TEXT", "Retry only signals whose last error is exactly this text."),
-                time(RECEIVED_AFTER, "Retry only signals that were received at or after this time." + TIME_FORMAT),
-                time(RECEIVED_BEFORE, "Retry only signals that were received before this time."),
-                time(COMPLETED_AFTER, "Replay only signals that were completed at or after this time."),
-                time(COMPLETED_BEFORE, "Replay only signals that were completed before this time."));
     }
 
     private static List<ArgSpec> connection() {

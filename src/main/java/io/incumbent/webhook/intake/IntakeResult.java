@@ -53,7 +53,7 @@ public sealed interface IntakeResult {
         }
 
         /** The signature or token is missing or invalid (HTTP 401). */
-        record Unauthenticated(String detail) implements InvalidRequest {}
+        record Unauthenticated(AuthenticationFailure cause, String detail) implements InvalidRequest {}
 
         /** The operator has not configured how senders are authenticated (HTTP 403). */
         record IntakeClosed(String detail) implements InvalidRequest {}

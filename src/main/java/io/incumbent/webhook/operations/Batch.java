@@ -1,20 +1,35 @@
 package io.incumbent.webhook.operations;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
- * The result of one step of a bulk operation.
+ * The result of one step of a bulk operation. The totals include the steps whose responses were lost.
  *
- * @param count the number of signals that this step replayed or deleted
- * @param total the number of signals in all steps so far, including the steps whose responses were lost
- * @param next where the next step continues, or empty if the operation has finished
- * @param continuedFrom the start time of an earlier, interrupted replay, if this is a first step that resumes one
+ * @param count the number of signals that this step has changed or, in a dry run, selected
+ * @param total the number of signals that the operation has changed
+ * @param pending the selected signals that have not been handled yet, by their status when they were selected
+ * @param left the matching signals that were left unchanged, by the status that prevented the change
+ * @param next the cursor for the next step, or empty if the operation or the dry run has finished
+ * @param startedAt when the operation began
+ * @param continued whether this is a first step that continues an earlier, unfinished operation
+ * @param preview present in the last step of a dry run
  */
-public record Batch(int count, long total, Optional<BatchCursor> next, Optional<Instant> continuedFrom) {
+public record Batch(
+        long count,
+        long total,
+        StatusCounts pending,
+        StatusCounts left,
+        Optional<BatchCursor> next,
+        Instant startedAt,
+        boolean continued,
+        Optional<Preview> preview) {
 
-    /** Returns the result of a step that arrives after its operation has finished. */
-    static Batch alreadyFinished(long total) {
-        return new Batch(0, total, Optional.empty(), Optional.empty());
-    }
+    /**
+     * @param sample the newest of the pending signals
+     * @param confirmation the cursor with which a request that is no dry run changes exactly the pending signals
+     */
+    public record Preview(List<UUID> sample, BatchCursor confirmation) {}
 }

@@ -5,25 +5,23 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The position of a bulk operation between two requests, which may reach different instances.
+ * Identifies a bulk operation between two requests, which may reach different instances.
  *
- * @param command the ID of the operation in the audit trail, or 0 if the operation only counts
- * @param after the last signal ID that has been scanned
+ * @param last whether all signals have been handled, so that the next request only marks the operation as finished
  */
-public record BatchCursor(long command, UUID after) {
+public record BatchCursor(UUID operation, boolean last) {
 
-    private static final Pattern FORMAT =
-            Pattern.compile("([0-9]{1,18})\\.([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})");
+    private static final Pattern FORMAT = Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(\\.last)?");
 
     /** Parses the result of {@link #format}. Returns empty for any other text. */
     public static Optional<BatchCursor> parse(String text) {
         var matcher = FORMAT.matcher(text);
         return matcher.matches()
-                ? Optional.of(new BatchCursor(Long.parseLong(matcher.group(1)), UUID.fromString(matcher.group(2))))
+                ? Optional.of(new BatchCursor(UUID.fromString(matcher.group(1)), matcher.group(2) != null))
                 : Optional.empty();
     }
 
     public String format() {
-        return command + "." + after;
+        return operation + (last ? ".last" : "");
     }
 }

@@ -4,6 +4,7 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.query.DeliveryPause;
+import io.incumbent.webhook.search.SignalScan;
 import io.incumbent.webhook.signal.LocalWakeup;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
@@ -14,7 +15,7 @@ import java.util.UUID;
 
 /** Implements the queue commands in PostgreSQL. A pause is only stored here, and the claim statement enforces it. */
 @Singleton
-class PostgresQueueOperations implements QueueOperations {
+public class PostgresQueueOperations implements QueueOperations {
 
     private static final String FILE = "webhook/queue_operations.sql";
     private static final SqlStatement INSERT_PAUSE = SqlStatement.load(FILE, "insert_pause");
@@ -24,16 +25,15 @@ class PostgresQueueOperations implements QueueOperations {
     private final String group;
     private final AuditTrail audit;
     private final LocalWakeup wakeup;
-    private final BulkReplay replay;
-    private final SignalDeletion deletion;
+    private final BulkOperations bulk;
 
-    PostgresQueueOperations(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
+    public PostgresQueueOperations(
+            ConnectionPool connections, InstanceIdentity identity, SignalScan scan, LocalWakeup wakeup) {
         this.connections = connections;
         this.group = identity.group();
         this.audit = new AuditTrail(group);
         this.wakeup = wakeup;
-        this.replay = new BulkReplay(connections, group, audit, wakeup);
-        this.deletion = new SignalDeletion(connections, group, audit, wakeup);
+        this.bulk = new BulkOperations(connections, group, scan, audit);
     }
 
     @Override
@@ -48,7 +48,7 @@ class PostgresQueueOperations implements QueueOperations {
 
     @Override
     public Optional<PauseState> resume(Optional<String> source, QueueCommand command) throws SQLException {
-        var delete = DELETE_PAUSES.with("group_name", group).with("source", source);
+        var delete = DELETE_PAUSES.with("group_name", group).with("source", source.orElse(""));
         Optional<PauseState> state = connections.withConnection(connection -> {
             if (source.isPresent() && areAllSourcesPaused(connection)) {
                 return Optional.empty(); // One source cannot be exempted from a pause of all sources.
@@ -80,26 +80,47 @@ class PostgresQueueOperations implements QueueOperations {
     }
 
     @Override
-    public Optional<Batch> replay(
-            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command)
+    public ChangeResult retry(UUID signal, ExpectedState expected, QueueCommand command) throws SQLException {
+        return changeOne(SignalChange.REPLAY, signal, expected, command);
+    }
+
+    @Override
+    public ChangeResult delete(UUID signal, ExpectedState expected, QueueCommand command) throws SQLException {
+        var result = changeOne(SignalChange.DELETE, signal, expected, command);
+        return result.equals(new ChangeResult.Left("DELETED")) ? new ChangeResult.Changed() : result;
+    }
+
+    private ChangeResult changeOne(SignalChange change, UUID signal, ExpectedState expected, QueueCommand command)
             throws SQLException {
-        return replay.replay(filter, name, cursor, command);
+        return connections.withConnection(connection -> {
+            connection.setAutoCommit(false);
+            var updates = new SignalUpdates(connection, group);
+            var found = updates.lock(signal);
+            if (found.isEmpty()) {
+                return new ChangeResult.NotFound();
+            }
+            var state = found.get();
+            boolean applies =
+                    change.appliesTo(state.status()) || (change == SignalChange.DELETE && state.claimExpired());
+            if (!applies || !expected.matches(state.status(), state.attempt())) {
+                return new ChangeResult.Left(state.status());
+            }
+            updates.change(change, command, signal);
+            var filter = "id=%s status=%s".formatted(signal, state.status());
+            long id = audit.add(connection, change.action, Optional.empty(), Optional.of(filter), command);
+            audit.recordProgress(connection, id, 1, /* finished= */ true);
+            connection.commit();
+            wakeup.notifySignalsDue();
+            return new ChangeResult.Changed();
+        });
     }
 
     @Override
-    public DeleteResult delete(UUID signal, QueueCommand command) throws SQLException {
-        return deletion.delete(signal, command);
-    }
-
-    @Override
-    public Optional<Batch> delete(
-            SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command)
-            throws SQLException {
-        return deletion.delete(filter, maxCount, cursor, command);
-    }
-
-    @Override
-    public Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
-        return deletion.count(filter, cursor);
+    public Batch step(BulkRequest request) throws SQLException {
+        var batch = bulk.step(request);
+        if (!request.dryRun()) {
+            wakeup.notifySignalsDue();
+        }
+        return batch;
     }
 }

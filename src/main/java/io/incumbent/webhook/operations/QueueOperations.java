@@ -3,16 +3,16 @@ package io.incumbent.webhook.operations;
 import io.incumbent.webhook.query.DeliveryPause;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /**
  * The operator commands for the queue of this instance's group. They need no term, and each is committed together with
- * its entry in the audit trail. A call that fails may still have taken effect, and is safe to repeat.
+ * its entry in the audit trail. A call that fails may still have taken effect.
  *
- * <p>A bulk operation handles one batch per call: the one at the cursor, or the first if there is no cursor.
+ * <p>A retry only changes when a signal is due. A signal with an ordering key still waits for earlier pending signals
+ * with that key, and for one that is being processed.
  */
 public interface QueueOperations {
 
@@ -20,60 +20,62 @@ public interface QueueOperations {
     PauseState pause(Optional<String> source, QueueCommand command) throws SQLException;
 
     /**
-     * Ends the pause of one source, or every pause.
+     * Ends the pause of one source, or the pause of all sources. The latter leaves those of single sources in place.
      *
      * @return the new state, or empty if nothing was changed because a source was given and all sources are paused
      */
     Optional<PauseState> resume(Optional<String> source, QueueCommand command) throws SQLException;
 
-    /**
-     * Replays one batch. Returns empty if the cursor does not belong to a replay.
-     *
-     * @param name lets a repeated command resume an interrupted replay. It defaults to a description of the filter.
-     */
-    Optional<Batch> replay(
-            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command)
-            throws SQLException;
+    /** Retries one signal that is {@code FAILED}, {@code DEAD} or {@code COMPLETED}. */
+    ChangeResult retry(UUID signal, ExpectedState expected, QueueCommand command) throws SQLException;
 
-    /** Deletes one signal. Deleting it again succeeds and changes nothing. */
-    DeleteResult delete(UUID signal, QueueCommand command) throws SQLException;
+    /** Deletes one signal, unless it is being delivered. Deleting it again succeeds and changes nothing. */
+    ChangeResult delete(UUID signal, ExpectedState expected, QueueCommand command) throws SQLException;
 
     /**
-     * Deletes one batch. Returns empty if the cursor does not belong to a deletion.
+     * Performs the next step of a bulk operation.
      *
-     * @throws TooManySignalsException if all batches together would exceed {@code maxCount}
+     * @throws UnknownOperationException if the cursor does not belong to the request
+     * @throws TooManySignalsException if more signals were selected than the request allows
      */
-    Optional<Batch> delete(SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command)
-            throws SQLException;
-
-    /** Counts the signals that a bulk deletion would delete in one batch. */
-    Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException;
+    Batch step(BulkRequest request) throws SQLException;
 
     /** The pauses after a command. This record is serialized directly in HTTP responses. */
     @RegisterForReflection
     record PauseState(List<DeliveryPause> pauses) {}
 
-    /**
-     * The number of matching signals in one batch.
-     *
-     * @param changedBefore the upper bound for {@link SignalFilter#changed} in later counts and in the deletion, so
-     *     that they skip signals whose status has changed since the counting began
-     */
-    record Count(int count, Optional<BatchCursor> next, Instant changedBefore) {}
+    /** The state in which the caller has seen a signal. An empty component matches any state. */
+    record ExpectedState(Optional<String> status, Optional<Integer> attempt) {
 
-    enum DeleteResult {
-        DELETED,
-        IN_PROGRESS,
-        NOT_FOUND
+        public static final ExpectedState ANY = new ExpectedState(Optional.empty(), Optional.empty());
+
+        boolean matches(String actualStatus, int actualAttempt) {
+            return status.orElse(actualStatus).equals(actualStatus) && attempt.orElse(actualAttempt) == actualAttempt;
+        }
     }
 
-    /** Thrown instead of deleting a batch that would take a bulk deletion beyond its confirmed count. */
+    sealed interface ChangeResult {
+
+        record Changed() implements ChangeResult {}
+
+        /** The signal is not in the expected state, or the change does not apply to its current status. */
+        record Left(String status) implements ChangeResult {}
+
+        record NotFound() implements ChangeResult {}
+    }
+
+    final class UnknownOperationException extends RuntimeException {
+
+        UnknownOperationException() {
+            super("The operation has expired, or its cursor was sent with other filters. Start it again.");
+        }
+    }
+
     final class TooManySignalsException extends RuntimeException {
 
-        TooManySignalsException(long confirmed, long deleted) {
-            super(("More signals match than the %d that were confirmed, so the deletion stopped after %d."
-                            + " Start it again.")
-                    .formatted(confirmed, deleted));
+        TooManySignalsException(long selected, long maxCount) {
+            super("%d signals match, which is more than the limit of %d. Nothing was changed."
+                    .formatted(selected, maxCount));
         }
     }
 }

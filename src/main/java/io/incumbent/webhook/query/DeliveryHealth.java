@@ -9,6 +9,8 @@ import java.util.List;
  * @param dead the number of dead letters, up to {@link QueueCounts#MAX_COUNT}
  * @param oldestWaitingSeconds how long the oldest signal has been waiting, or zero if there is none
  * @param failing whether every attempt has failed for a minute, or {@link #FAILURE_THRESHOLD} times in a row
+ * @param rejected the webhooks that were authenticated but not stored
+ * @param unauthenticated the requests that failed authentication. Anyone can send them, so they affect no state.
  */
 @RegisterForReflection
 public record DeliveryHealth(
@@ -16,7 +18,8 @@ public record DeliveryHealth(
         double oldestWaitingSeconds,
         boolean failing,
         List<DeliveryPause> pauses,
-        List<RejectedWebhooks> rejected) {
+        List<RejectedWebhooks> rejected,
+        List<RejectedWebhooks> unauthenticated) {
 
     public static final int FAILURE_THRESHOLD = 5;
 }

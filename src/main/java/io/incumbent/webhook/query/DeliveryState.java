@@ -17,7 +17,7 @@ public record DeliveryState(boolean failing, int dead, List<DeliveryPause> pause
 
     static DeliveryState read(QueryRunner runner) {
         var failures = runner.query(SELECT_FAILURES.with("group_name", runner.group()), DeliveryState::readFailures);
-        var rejected = RejectedWebhooks.readEach(runner, EachGroup.named(List.of(runner.group())));
+        var rejected = RejectedWebhooks.readLost(runner, EachGroup.named(List.of(runner.group())));
         return of(
                 failures.getFirst(),
                 runner.query(DeliveryPause.statement(runner.group()), DeliveryPause::fromRow),
@@ -29,7 +29,7 @@ public record DeliveryState(boolean failing, int dead, List<DeliveryPause> pause
         var group = EachGroup.Column.NAME;
         var failures = runner.queryEach(groups, SELECT_FAILURES.with("group_name", group), DeliveryState::readFailures);
         var pauses = runner.queryEach(groups, DeliveryPause.statement(group), DeliveryPause::fromRow);
-        var rejected = RejectedWebhooks.readEach(runner, groups);
+        var rejected = RejectedWebhooks.readLost(runner, groups);
         return name -> of(failures.apply(name).getFirst(), pauses.apply(name), rejected.apply(name));
     }
 

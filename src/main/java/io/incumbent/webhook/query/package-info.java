@@ -1,2 +1,2 @@
-/** Read-only, time-limited queries for signals and queue sizes. Start with {@code SignalQueries}. */
+/** Read-only, time-limited queries for the size and the health of the queue. Start with {@code SignalQueries}. */
 package io.incumbent.webhook.query;

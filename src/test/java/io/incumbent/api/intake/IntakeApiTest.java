@@ -18,6 +18,7 @@ import io.incumbent.election.Term;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.webhook.intake.AuthenticationFailure;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
@@ -113,7 +114,7 @@ class IntakeApiTest {
 
         Map.of(
                         400, new InvalidRequest.Malformed("no } at line 3"),
-                        401, new InvalidRequest.Unauthenticated("no } at line 3"),
+                        401, new InvalidRequest.Unauthenticated(AuthenticationFailure.WRONG_SECRET, "no } at line 3"),
                         403, new InvalidRequest.IntakeClosed("no } at line 3"))
                 .forEach((status, invalid) -> {
                     intake.respondWith(invalid);
@@ -135,7 +136,8 @@ class IntakeApiTest {
                 .isEqualTo(Map.of("encoded", 1.0));
         assertThat(rejectionsDuring(() -> send(new byte[MEBIBYTE + 1], false))).isEqualTo(Map.of("too_large", 1.0));
         for (var result : Map.of(
-                        "unauthenticated", new InvalidRequest.Unauthenticated("no token"),
+                        "unauthenticated",
+                                new InvalidRequest.Unauthenticated(AuthenticationFailure.WRONG_SECRET, "no token"),
                         "conflict", new IntakeResult.Conflict(SIGNAL_ID),
                         "equal_body", new IntakeResult.Duplicate(SIGNAL_ID, IntakeResult.MatchedBy.BODY))
                 .entrySet()) {

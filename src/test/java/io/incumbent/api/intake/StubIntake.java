@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 /** A stub intake that returns a configured result and records the last request. */
 @Alternative
 @Singleton
-public class StubIntake implements Intake, RejectedSignals.LossListener {
+public class StubIntake implements Intake, RejectedSignals.Listener {
 
     private volatile CompletionStage<IntakeResult> nextResult = new CompletableFuture<>();
     private volatile Optional<IntakeRequest> lastRequest = Optional.empty();
@@ -45,5 +45,5 @@ public class StubIntake implements Intake, RejectedSignals.LossListener {
     }
 
     @Override
-    public void onLoss(String source, String reason) {}
+    public void onRejection(String source, String reason, boolean authenticated) {}
 }

@@ -5,9 +5,9 @@ import static io.incumbent.api.http.Requests.post;
 import static io.incumbent.api.http.Requests.problem;
 import static io.incumbent.api.http.Requests.service;
 import static io.restassured.RestAssured.given;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.containsString;
-import static org.hamcrest.Matchers.hasSize;
 import static org.hamcrest.Matchers.is;
 import static org.hamcrest.Matchers.not;
 import static org.hamcrest.Matchers.nullValue;
@@ -16,9 +16,6 @@ import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.stores.NeedsServers;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.Retryable;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.Selection;
-import io.incumbent.webhook.dispatch.queue.Selections;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.restassured.response.ValidatableResponse;
@@ -26,9 +23,7 @@ import io.vertx.core.json.JsonObject;
 import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +60,7 @@ class SignalQueryApiTest {
         json.remove("body");
         assertThat(json).isEqualTo(new JsonObject("""
                         {"id": "019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70", "source": "shop", "key": "k-1",
+                         "eventType": "order.created",
                          "orderingKey": "customer-17", "status": "PROCESSING", "receivedAt": "2026-01-02T03:04:05Z",
                          "receivedBy": "web-0-1c9e04ab", "receivedTerm": 7, "dueAt": "2026-01-02T03:04:20Z",\
                          "attempt": 2,
@@ -93,9 +89,7 @@ class SignalQueryApiTest {
     void listsFiftySignalsByDefault() {
         get("/signals").statusCode(200).body("next", nullValue());
 
-        assertThat(queue.calls())
-                .containsExactly("newest 51 Filter[status=Optional.empty, source=Optional.empty,"
-                        + " key=Optional.empty, before=Optional.empty]");
+        assertThat(queue.calls()).containsExactly("find 50 [] Optional.empty");
     }
 
     @Test
@@ -106,20 +100,46 @@ class SignalQueryApiTest {
     @Test
     void pageIncludesCursorForNextPage() {
         queue.setSignalCount(3);
-        String nextCursor = get("/signals?limit=2&status=DEAD&source=a%20b")
+        get("/signals?limit=2").statusCode(200).body("next", is(KNOWN_ID));
+        get("/signals?cursor=" + KNOWN_ID).statusCode(200).body("next", nullValue());
+
+        assertThat(queue.calls()).last().isEqualTo("find 50 [] Optional[%s]".formatted(KNOWN_ID));
+    }
+
+    @Test
+    void returnsBodyAsItWasReceived() {
+        var response = get("/signals/" + KNOWN_ID + "/body")
                 .statusCode(200)
-                .body("signals", hasSize(2))
-                .extract()
-                .path("next");
-        queue.calls().clear();
+                .contentType("application/octet-stream")
+                .header("X-Content-Type-Options", "nosniff");
 
-        get("/signals?cursor=" + nextCursor).statusCode(200);
+        assertThat(response.extract().asByteArray()).asString(UTF_8).isEqualTo(TestQueue.BODY);
+        get("/signals/" + UNKNOWN_ID + "/body").spec(problem(404, "no-such-signal"));
+    }
 
-        assertThat(queue.calls())
-                .containsExactly("newest 51 Filter[status=Optional.empty, source=Optional.empty,"
-                        + " key=Optional.empty, before=Optional[019aa5d0-7c1e-7d39-9f00-3b1c0d5e6f70]]");
-        queue.setSignalCount(2);
-        get("/signals?limit=2").body("next", nullValue()).body("signals", hasSize(2));
+    @Test
+    void listCountAndRetryTakeTheSameFilter() {
+        var query = "?status=FAILED&source=shop&key=k&error=503&receivedAfter=2026-01-02T03:04:05Z"
+                + "&header=X-Event%3Dpush&where=/a%3D1&where=/b%3Dx%3Dy";
+        get("/signals" + query).statusCode(200);
+        get("/queue/count" + query).statusCode(200).body("count", is(3));
+        bulkRetry("""
+                {"status": "FAILED", "source": "shop", "key": "k", "error": "503", "header": ["X-Event: push"],
+                 "receivedAfter": "2026-01-02T04:04:05+01:00", "where": ["/a=1", "/b=x=y"]}
+                """).statusCode(200).body("retried", is(17), "left[0].reason", is("being delivered"));
+
+        var filter = "status=FAILED source=shop key=k error=503 receivedAfter=2026-01-02T03:04:05Z"
+                + " header=x-event=push where=/a=1 where=/b=x=y";
+        assertThat(queue.calls()).hasSize(3).allMatch(call -> call.contains(filter));
+    }
+
+    /** A condition that was dropped would widen the selection. */
+    @ParameterizedTest
+    @ValueSource(strings = {"\"/a=1\"", "[\"/a=1\", \"a=1\"]", "[null]", "{\"x\": \"/a=1\"}"})
+    void rejectsInvalidConditionInBody(String where) {
+        bulkRetry("{\"status\": \"DEAD\", \"where\": %s}".formatted(where))
+                .spec(problem(400, "bad-parameter"))
+                .body("parameter", is("where"));
     }
 
     @ParameterizedTest
@@ -130,6 +150,9 @@ class SignalQueryApiTest {
         "source=%00, source, a source name",
         "source=%0A, source, a source name",
         "source=a&source=b, source, a source name",
+        "where=type%3Dx, where, a JSON pointer and a value",
+        "where=/type, where, a JSON pointer and a value",
+        "header=push, header, a header name and a value",
         "cursor=, cursor, from the previous page",
         "cursor=AAAA, cursor, from the previous page",
         "cursor=AZql0HwefTqfADscDV5vcA%3D%3D, cursor, from the previous page",
@@ -166,37 +189,12 @@ class SignalQueryApiTest {
     }
 
     @Test
-    void retriesDeadSignalsInBatches() {
-        bulkRetry("{\"status\": \"DEAD\"}")
-                .statusCode(200)
-                .body("retried", is(17))
-                .body("more", is(true));
-        bulkRetry("{\"status\": \"DEAD\", \"source\": \"shop\"}").statusCode(200);
-
-        var dead = Selections.all(Retryable.DEAD);
-        assertThat(queue.calls())
-                .containsExactly(
-                        "revive 1000 of " + dead, "revive 1000 of " + Selections.ofSource(Retryable.DEAD, "shop"));
-    }
-
-    @Test
-    void retriesFailedSignalsFilteredBySourceTimeAndError() {
-        bulkRetry("""
-                {"status": "FAILED", "source": "shop", "error": "503: no route", \
-                "receivedAfter": "2026-01-02T03:04:05Z",
-                 "receivedBefore": "2026-01-02T05:04:05+01:00", "attemptedBefore": "2026-01-03T00:00:00.5Z"}
-                """).statusCode(200).body("retried", is(17));
+    void passesOnTheExpectedStateAndTheReason() {
+        post("/signals/" + KNOWN_ID + "/retry", "{\"status\": \"DEAD\", \"attempt\": 2, \"reason\": \"fixed\"}")
+                .statusCode(200);
 
         assertThat(queue.calls())
-                .containsExactly("revive 1000 of "
-                        + new Selection(
-                                Retryable.FAILED,
-                                Optional.of("shop"),
-                                Optional.of("503: no route"),
-                                Optional.empty(),
-                                Optional.of(Instant.parse("2026-01-02T03:04:05Z")),
-                                Optional.of(Instant.parse("2026-01-02T04:04:05Z")),
-                                Optional.of(Instant.parse("2026-01-03T00:00:00.5Z"))));
+                .containsExactly("retry ExpectedState[status=Optional[DEAD], attempt=Optional[2]] Optional[fixed]");
     }
 
     @ParameterizedTest
@@ -231,9 +229,7 @@ class SignalQueryApiTest {
         bulkRetry("{\"status\": \"DEAD\", \"sources\": \"shop\"}")
                 .spec(problem(400, "bad-parameter"))
                 .body("parameter", is("sources"))
-                .body(
-                        "expected",
-                        is("source, error, exactError, receivedAfter, receivedBefore, status, attemptedBefore"));
+                .body("expected", containsString("status, source, key"));
     }
 
     @ParameterizedTest

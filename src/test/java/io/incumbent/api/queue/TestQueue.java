@@ -8,12 +8,15 @@ import io.incumbent.webhook.dispatch.queue.ClaimLeases;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
-import io.incumbent.webhook.dispatch.queue.ManualRetry;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
+import io.incumbent.webhook.operations.QueueCommand;
+import io.incumbent.webhook.operations.QueueOperations.ChangeResult;
 import io.incumbent.webhook.query.DeliveryHealth;
 import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.query.SignalQueries;
+import io.incumbent.webhook.search.SignalFilter;
+import io.incumbent.webhook.search.SignalSearch;
 import io.incumbent.webhook.signal.EmbeddedJson;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.TraceContext;
@@ -31,7 +34,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Alternative
 @Singleton
-public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
+public class TestQueue implements ClaimStore, SignalQueries, SignalSearch {
 
     static final UUID SIGNAL_ID = UUID.fromString("019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70");
 
@@ -176,21 +178,13 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
                 : Set.copyOf(claims);
     }
 
-    @Override
-    public RetryResult retry(UUID signal, String requestedBy) throws SQLException {
-        recordCall("revive");
-        retriedBy = requestedBy;
+    ChangeResult change(UUID signal, String call, QueueCommand command) throws SQLException {
+        recordCall(call);
+        retriedBy = command.issuedBy();
         if (!signal.equals(SIGNAL_ID)) {
-            return new RetryResult.NotFound();
+            return new ChangeResult.NotFound();
         }
-        return status.equals(DEAD) ? new RetryResult.Queued() : new RetryResult.NotRetryable(status);
-    }
-
-    @Override
-    public BulkResult retry(Selection selection, int limit, String requestedBy) throws SQLException {
-        retriedBy = requestedBy;
-        recordCall("revive %d of %s".formatted(limit, selection));
-        return new BulkResult(17, true);
+        return status.equals(DEAD) ? new ChangeResult.Changed() : new ChangeResult.Left(status);
     }
 
     @Override
@@ -258,16 +252,24 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
 
     @Override
     public DeliveryHealth health() {
-        return new DeliveryHealth(0, 0.4, false, List.of(), List.of());
+        return new DeliveryHealth(0, 0.4, false, List.of(), List.of(), List.of());
     }
 
     @Override
-    public List<Entry> findNewest(Filter filter, int limit) {
-        recordQuery("newest %d %s".formatted(limit, filter));
-        return LongStream.range(0, Math.min(limit, signalCount))
-                .mapToObj(i ->
-                        entry(new UUID(SIGNAL_ID.getMostSignificantBits() - i, SIGNAL_ID.getLeastSignificantBits())))
-                .toList();
+    public Page find(SignalFilter filter, Optional<UUID> cursor, int limit) {
+        recordQuery("find %d [%s] %s".formatted(limit, filter.describe(), cursor));
+        return new Page(entries(List.of(SIGNAL_ID)), signalCount > limit ? Optional.of(SIGNAL_ID) : Optional.empty());
+    }
+
+    @Override
+    public Count count(SignalFilter filter, Optional<UUID> cursor) {
+        recordQuery("count [%s] %s".formatted(filter.describe(), cursor));
+        return new Count(3, Map.of(DEAD, 3L), Optional.empty());
+    }
+
+    @Override
+    public List<Entry> entries(List<UUID> ids) {
+        return ids.stream().map(this::entry).toList();
     }
 
     private Entry entry(UUID id) {
@@ -275,6 +277,7 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
                 id,
                 "shop",
                 "k-1",
+                Optional.of("order.created"),
                 Optional.of("customer-17"),
                 reportedStatus,
                 Instant.parse("2026-01-02T03:04:05Z"),

@@ -1,24 +1,30 @@
 package io.incumbent.api.queue;
 
 import io.incumbent.webhook.operations.Batch;
-import io.incumbent.webhook.operations.BatchCursor;
+import io.incumbent.webhook.operations.BulkRequest;
 import io.incumbent.webhook.operations.QueueCommand;
 import io.incumbent.webhook.operations.QueueOperations;
-import io.incumbent.webhook.operations.SignalFilter;
+import io.incumbent.webhook.operations.StatusCounts;
 import io.incumbent.webhook.query.DeliveryPause;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A stub for which every queue command succeeds. */
+/** A stub that records the commands in {@link TestQueue}, which also determines their results. */
 @Alternative
 @Singleton
 public class TestQueueOperations implements QueueOperations {
 
-    private static final Batch LAST_BATCH = new Batch(17, 17, Optional.empty(), Optional.empty());
+    private final TestQueue queue;
+
+    TestQueueOperations(TestQueue queue) {
+        this.queue = queue;
+    }
 
     @Override
     public PauseState pause(Optional<String> source, QueueCommand command) {
@@ -31,24 +37,21 @@ public class TestQueueOperations implements QueueOperations {
     }
 
     @Override
-    public Optional<Batch> replay(
-            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command) {
-        return Optional.of(LAST_BATCH);
+    public ChangeResult retry(UUID signal, ExpectedState expected, QueueCommand command) throws SQLException {
+        return queue.change(signal, "retry %s %s".formatted(expected, command.reason()), command);
     }
 
     @Override
-    public DeleteResult delete(UUID signal, QueueCommand command) {
-        return DeleteResult.DELETED;
+    public ChangeResult delete(UUID signal, ExpectedState expected, QueueCommand command) throws SQLException {
+        return queue.change(signal, "delete %s %s".formatted(expected, command.reason()), command);
     }
 
     @Override
-    public Optional<Batch> delete(
-            SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command) {
-        return Optional.of(LAST_BATCH);
-    }
-
-    @Override
-    public Count count(SignalFilter filter, Optional<BatchCursor> cursor) {
-        return new Count(17, Optional.empty(), Instant.EPOCH);
+    public Batch step(BulkRequest request) throws SQLException {
+        queue.change(
+                TestQueue.SIGNAL_ID, request.change() + " " + request.filter().describe(), request.command());
+        var left = new StatusCounts(Map.of("PROCESSING", 1L));
+        return new Batch(
+                17, 17, new StatusCounts(Map.of()), left, Optional.empty(), Instant.EPOCH, false, Optional.empty());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.stream.Stream;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StatusFormatterTest {
@@ -47,10 +48,10 @@ class StatusFormatterTest {
     @Test
     void signalDetailsShowTraceIdIfThereIsOne() {
         var signal = json.createObjectNode();
-        assertThat(cells(SignalFormatter.details(signal))).contains("Trace ID:|-");
+        assertThat(cells(SignalFormatter.details(signal, Optional.empty()))).contains("Trace ID:|-");
 
         signal.put("traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01");
-        assertThat(cells(SignalFormatter.details(signal))).contains("Trace ID:|4bf92f3577b34da6a3ce929d0e0e4736");
+        assertThat(cells(SignalFormatter.details(signal, Optional.empty()))).contains("Trace ID:|4bf92f3577b34da6a3ce929d0e0e4736");
     }
 
     @Test

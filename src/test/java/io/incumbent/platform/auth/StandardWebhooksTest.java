@@ -184,7 +184,7 @@ class StandardWebhooksTest {
             SignatureVerifier verifier, Map<String, List<String>> headers, String body, Instant now) {
         var request = new RequestValues(
                 name -> headers.getOrDefault(name, List.of()), _ -> List.of(), Optional.empty(), FormData.EMPTY);
-        return verifier.findError(request, body.getBytes(UTF_8), now, TOLERANCE);
+        return verifier.findError(request, body.getBytes(UTF_8), now, TOLERANCE).map(error -> error.detail());
     }
 
     private static Map<String, List<String>> headersWithSignature(String signature) {

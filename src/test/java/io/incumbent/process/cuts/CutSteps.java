@@ -91,7 +91,7 @@ final class CutSteps {
     static final Action MIGRATE = (_, host) -> execute(host, "migrate");
     static final Action RETIRE = (group, host) -> retry(() -> execute(host, "retire", "--group", group.name));
 
-    /** A bulk retry skips locked signals, and reports that more remain. */
+    /** A bulk retry reports whether it has to be repeated. */
     static final Action RETRY_DEAD =
             (_, host) -> retry(() -> assertThat(host.post("/signals/retry", "{\"status\": \"DEAD\"}")
                             .required("more")

@@ -1,5 +1,12 @@
 package io.incumbent.webhook.operations;
 
+import static io.incumbent.webhook.operations.BulkOperations.BATCH_SIZE;
+import static io.incumbent.webhook.operations.QueueClient.COMMAND;
+import static io.incumbent.webhook.operations.QueueClient.request;
+import static io.incumbent.webhook.operations.QueueClient.withCursor;
+import static io.incumbent.webhook.operations.SignalChange.DELETE;
+import static io.incumbent.webhook.operations.SignalChange.REPLAY;
+import static io.incumbent.webhook.operations.SignalChange.RETRY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,11 +19,11 @@ import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
-import io.incumbent.webhook.operations.QueueOperations.DeleteResult;
+import io.incumbent.webhook.operations.QueueOperations.ChangeResult;
+import io.incumbent.webhook.operations.QueueOperations.ExpectedState;
 import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
+import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException;
 import io.incumbent.webhook.query.DeliveryPause;
-import io.incumbent.webhook.signal.DeliveryStatus;
-import io.incumbent.webhook.signal.LocalWakeup;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,32 +35,22 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
 class QueueOperationsTest {
 
-    private static final TimeRange ALWAYS = new TimeRange(Optional.empty(), Optional.empty());
-
-    private static final QueueCommand COMMAND = new QueueCommand("tester", Optional.of("bad release"));
     private static final Optional<String> SHOP = Optional.of("shop");
     private static final Optional<String> ALL_SOURCES = Optional.empty();
-    private static final Optional<String> NAME = Optional.of("the last hour");
-    private static final Optional<BatchCursor> START = Optional.empty();
-    private static final SignalFilter COMPLETED = withStatus(DeliveryStatus.COMPLETED);
+    private static final ChangeResult CHANGED = new ChangeResult.Changed();
 
     @AutoClose
     private final QueueDatabase queue = new QueueDatabase();
 
     private final QueueDatabase.Worker worker = queue.worker("a", DispatchConfig.Workers.ALL);
-    private final QueueOperations operations = new PostgresQueueOperations(
-            queue.newConnectionPool(UnaryOperator.identity()), worker.fenced().identity(), new LocalWakeup());
+    private final QueueClient client = new QueueClient(queue, worker);
+    private final QueueOperations operations = client.operations;
 
     @Test
     void pauseHoldsBackOnlyItsSourceAndUsesNoAttempt() throws SQLException {
@@ -73,7 +70,7 @@ class QueueOperationsTest {
     }
 
     @Test
-    void pauseOfAllSourcesEndsOnlyAsAWhole() throws SQLException {
+    void resumingAllSourcesLeavesThePauseOfOneSource() throws SQLException {
         queue.insertSignals(1);
         operations.pause(SHOP, COMMAND);
         operations.pause(ALL_SOURCES, COMMAND);
@@ -81,7 +78,10 @@ class QueueOperationsTest {
         assertThat(operations.resume(SHOP, COMMAND)).isEmpty();
         assertThat(claim()).isEmpty();
         assertThat(operations.resume(ALL_SOURCES, COMMAND).orElseThrow().pauses())
-                .isEmpty();
+                .extracting(DeliveryPause::source)
+                .containsExactly(SHOP);
+        assertThat(claim()).isEmpty();
+        operations.resume(SHOP, COMMAND);
         assertThat(claim()).hasSize(1);
     }
 
@@ -91,11 +91,7 @@ class QueueOperationsTest {
         completeAll();
         expected.addAll(queue.insertSignals("k"));
 
-        assertThat(operations
-                        .replay(COMPLETED, NAME, START, COMMAND)
-                        .orElseThrow()
-                        .count())
-                .isEqualTo(3);
+        assertThat(client.run(REPLAY, "status=COMPLETED").total()).isEqualTo(3);
 
         var delivered = deliverAll();
         assertThat(ids(delivered)).isEqualTo(expected);
@@ -103,14 +99,14 @@ class QueueOperationsTest {
     }
 
     @Test
-    void replayIncludesAnEarlierArrivalWhoseIdIsOnTheNextPage() throws SQLException {
-        queue.insertSignals(SignalScan.PAGE_SIZE - 1);
+    void replayIncludesAnEarlierArrivalWhoseIdIsInTheNextBatch() throws SQLException {
+        queue.insertSignals(BATCH_SIZE - 1);
         var ordered = queue.insertSignals("k", "k");
         // Draws a new arrival number, so that the signal with the lower ID has arrived last.
         queue.execute("UPDATE deliveries SET arrival = DEFAULT WHERE signal = '" + ordered.getFirst() + "'");
         completeAll();
 
-        operations.replay(COMPLETED, NAME, START, COMMAND);
+        client.run(REPLAY);
 
         assertThat(queue.queryRow(ordered.getLast(), "status, held")).isEqualTo("QUEUED f");
         assertThat(queue.queryRow(ordered.getFirst(), "status, held")).isEqualTo("QUEUED t");
@@ -118,95 +114,98 @@ class QueueOperationsTest {
 
     @Test
     void repeatingAnInterruptedReplayQueuesEachSignalOnce() throws SQLException {
-        queue.insertSignals(SignalScan.PAGE_SIZE + 5);
+        queue.insertSignals(BATCH_SIZE + 5);
         completeAll();
-        assertThat(operations
-                        .replay(COMPLETED, NAME, START, COMMAND)
-                        .orElseThrow()
-                        .next())
-                .isPresent();
+        var first = request(REPLAY, false, "the last hour");
+        assertThat(operations.step(first).pending().total()).isEqualTo(5);
         completeAll();
 
         // A relative time has moved on in the meantime, past all the signals.
-        var later = COMPLETED.withRanges(after(Instant.now().plusSeconds(3600)), ALWAYS);
-        var repeated = operations.replay(later, NAME, START, COMMAND).orElseThrow();
+        var later = "receivedAfter=" + Instant.now().plusSeconds(3600);
+        var dryRun = operations.step(request(REPLAY, true, "the last hour", later));
+        var repeated = operations.step(request(REPLAY, false, "the last hour", later));
 
-        assertThat(repeated.count()).isEqualTo(5);
-        assertThat(repeated.continuedFrom()).isPresent();
+        assertThat(List.of(dryRun, repeated)).allMatch(batch -> batch.count() == 5 && batch.continued());
         assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
 
         completeAll();
-        var afterLostResponse =
-                operations.replay(COMPLETED, NAME, START, COMMAND).orElseThrow();
-        assertThat(afterLostResponse.count()).isZero();
-        assertThat(operations
-                        .replay(COMPLETED, NAME, afterLostResponse.next(), COMMAND)
-                        .orElseThrow()
-                        .next())
-                .isEmpty();
-        assertThat(queue.queryValue("SELECT signal_count FROM leadership_orders WHERE finished_at IS NOT NULL"))
-                .isEqualTo("1005");
-        assertThat(operations
-                        .replay(COMPLETED, NAME, START, COMMAND)
-                        .orElseThrow()
-                        .count())
+        assertThat(client.finish(first).total()).as("after a lost response").isEqualTo(BATCH_SIZE + 5);
+        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
+        assertThat(queue.queryValue("SELECT concat_ws(' ', action, signal_count, reason) FROM leadership_orders"
+                        + " WHERE finished_at IS NOT NULL"))
+                .isEqualTo("queue-replay 1005 bad release");
+        assertThat(operations.step(first).count())
                 .as("a replay after a finished one starts over")
-                .isEqualTo(SignalScan.PAGE_SIZE);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 60})
-    void replayOfAnEmptyRangeQueuesNothing(int secondsTooLate) throws SQLException {
-        queue.insertSignals(1);
-        completeAll();
-        var end = Instant.now();
-        var empty = COMPLETED.withRanges(
-                new TimeRange(Optional.of(end.plusSeconds(secondsTooLate)), Optional.of(end)), ALWAYS);
-
-        assertThat(operations.replay(empty, NAME, START, COMMAND).orElseThrow().count())
-                .isZero();
+                .isEqualTo(BATCH_SIZE);
     }
 
     @Test
-    void appliesEachFilterAndRejectsAForeignCursor() throws SQLException {
-        var ids = queue.insertSignals(3);
-        completeAll();
-        var time = Optional.of(Instant.parse("2020-01-01T00:00:00Z"));
-        queue.execute(
-                "UPDATE signals SET received_at = '2019-01-01Z' WHERE id = '" + ids.get(0) + "'",
-                "UPDATE deliveries SET source = 'other', detail = '202' WHERE signal = '" + ids.get(1) + "'");
-        var status = DeliveryStatus.COMPLETED;
-        Optional<Instant> anyTime = Optional.empty();
+    void bulkRetryKeepsTheOrderOfAKeyAcrossBatches() throws SQLException {
+        var ids = queue.insertSignals(2 * BATCH_SIZE + 1);
+        queue.execute("UPDATE deliveries SET ordering_key = 'k', status = 'DEAD', finished_at = now()");
+        operations.retry(ids.get(2), ExpectedState.ANY, COMMAND);
 
-        assertThat(count(new SignalFilter(status, SHOP, Optional.empty(), Optional.empty(), ALWAYS, ALWAYS)))
-                .isEqualTo(2);
-        assertThat(count(new SignalFilter(status, ALL_SOURCES, Optional.of("202"), Optional.empty(), ALWAYS, ALWAYS)))
-                .isOne();
-        assertThat(count(new SignalFilter(
-                        status, ALL_SOURCES, Optional.empty(), Optional.empty(), new TimeRange(time, anyTime), ALWAYS)))
-                .isEqualTo(2);
-        assertThat(count(new SignalFilter(
-                        status, ALL_SOURCES, Optional.empty(), Optional.empty(), new TimeRange(anyTime, time), ALWAYS)))
-                .isOne();
-        assertThat(count(withStatus(DeliveryStatus.DEAD))).isZero();
-        var foreign = Optional.of(new BatchCursor(99, SignalScan.START));
-        assertThat(operations.replay(COMPLETED, NAME, foreign, COMMAND)).isEmpty();
-        assertThat(operations.delete(COMPLETED, 3, foreign, COMMAND)).isEmpty();
+        assertThat(client.run(RETRY, "status=DEAD").total()).isEqualTo(2 * BATCH_SIZE);
+
+        for (var next : ids.subList(0, 4)) {
+            var claimed = claim();
+            assertThat(ids(claimed)).containsExactly(next);
+            worker.claims().settle(Map.of(claimed.getFirst().handle(), new Outcome.Completed("200")));
+        }
+    }
+
+    @Test
+    void retryOfOneSignalRequiresTheExpectedStateAndIsAudited() throws SQLException {
+        var id = queue.insertSignals(1).getFirst();
+        completeAll();
+
+        for (var stale : List.of(expected("DEAD", 1), expected("COMPLETED", 0))) {
+            assertThat(operations.retry(id, stale, COMMAND)).isEqualTo(new ChangeResult.Left("COMPLETED"));
+            assertThat(operations.delete(id, stale, COMMAND)).isEqualTo(new ChangeResult.Left("COMPLETED"));
+        }
+        assertThat(operations.retry(id, expected("COMPLETED", 1), COMMAND)).isEqualTo(CHANGED);
+
+        assertThat(queue.queryValue("SELECT concat_ws(' ', action, signal_filter, reason) FROM leadership_orders"))
+                .isEqualTo("queue-replay id=%s status=COMPLETED bad release".formatted(id));
+    }
+
+    @Test
+    void confirmationFitsOnlyItsOwnRequestAndExpires() throws SQLException {
+        queue.insertSignals(3);
+        completeAll();
+        var request = request(DELETE, true, "name", "status=COMPLETED");
+        var preview = client.finish(request);
+
+        for (var other : List.of(request(REPLAY, true, "name", "status=COMPLETED"), request(DELETE, true, "name"))) {
+            assertThatThrownBy(() -> client.confirm(other, preview)).isInstanceOf(UnknownOperationException.class);
+        }
+        queue.execute("UPDATE signal_operations SET expires_at = now()");
+        assertThatThrownBy(() -> client.confirm(request, preview)).isInstanceOf(UnknownOperationException.class);
+
         assertThat(queue.statusCounts()).isEqualTo("COMPLETED=3");
+        assertThat(queue.queryColumn("SELECT id FROM leadership_orders")).isEmpty();
+    }
+
+    @Test
+    void ignoresSignalsOfOtherGroups() throws SQLException {
+        queue.insertSignals(1);
+        queue.execute("UPDATE deliveries SET group_name = 'another'");
+
+        assertThat(client.run(DELETE).total()).isZero();
     }
 
     @Test
     void deleteErasesTheBodyKeepsTheKeyAndUnblocksTheSuccessor() throws SQLException {
         var ids = queue.insertSignals("k", "k");
 
-        assertThat(operations.delete(ids.getFirst(), COMMAND)).isEqualTo(DeleteResult.DELETED);
-        assertThat(operations.delete(ids.getFirst(), COMMAND)).isEqualTo(DeleteResult.DELETED);
+        assertThat(delete(ids.getFirst())).isEqualTo(CHANGED);
+        assertThat(delete(ids.getFirst())).isEqualTo(CHANGED);
 
         assertThat(queue.queryColumn("SELECT key FROM signals WHERE body = ''"))
                 .containsExactly(ids.getFirst().toString());
         assertThat(ids(claim())).containsExactly(ids.getLast());
         assertThat(queue.queryColumn("SELECT signal_filter FROM leadership_orders"))
-                .containsExactly("id=" + ids.getFirst());
+                .containsExactly("id=" + ids.getFirst() + " status=QUEUED");
     }
 
     @Test
@@ -217,7 +216,7 @@ class QueueOperationsTest {
                 SELECT group_name, source, 'resend ' || id, body_digest, now(), id, body FROM signals
                 """);
 
-        operations.delete(ids.getFirst(), COMMAND);
+        delete(ids.getFirst());
 
         assertThat(queue.queryColumn("SELECT key FROM signal_requests WHERE body IS NOT NULL"))
                 .containsExactly("resend " + ids.getLast());
@@ -228,122 +227,96 @@ class QueueOperationsTest {
         var id = queue.insertSignals(1).getFirst();
         claim();
 
-        assertThat(operations.delete(id, COMMAND)).isEqualTo(DeleteResult.IN_PROGRESS);
-        assertThat(operations.delete(UUID.randomUUID(), COMMAND)).isEqualTo(DeleteResult.NOT_FOUND);
+        assertThat(delete(id)).isEqualTo(new ChangeResult.Left("PROCESSING"));
+        assertThat(delete(UUID.randomUUID())).isEqualTo(new ChangeResult.NotFound());
         queue.advanceTime("2 hours");
-        assertThat(operations.delete(id, COMMAND)).isEqualTo(DeleteResult.DELETED);
-    }
-
-    /** The larger count makes the first scan end without a match. */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 20_000})
-    void bulkDeleteFindsEveryMatchBehindOtherSignals(int others) throws SQLException {
-        queue.insertSignals(others);
-        completeAll();
-        queue.insertSignals(2_500);
-
-        int deleted = 0;
-        var cursor = START;
-        do {
-            var batch = operations
-                    .delete(withStatus(DeliveryStatus.QUEUED), 2_500, cursor, COMMAND)
-                    .orElseThrow();
-            deleted += batch.count();
-            cursor = batch.next();
-        } while (cursor.isPresent());
-
-        assertThat(deleted).isEqualTo(2_500);
-        assertThat(queue.queryValue("SELECT count(*) FROM signals WHERE body <> ''"))
-                .isEqualTo(String.valueOf(others));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"500, 0", "'', 2"})
-    void exactErrorDeletesOnlyItsOwnGroup(String error, int expected) throws SQLException {
-        var ids = queue.insertSignals(3);
-        queue.execute(
-                "UPDATE deliveries SET status = 'DEAD', finished_at = now()",
-                "UPDATE deliveries SET detail = '500' WHERE signal = '" + ids.get(0) + "'",
-                "UPDATE deliveries SET detail = '422: amount exceeds 5000' WHERE signal = '" + ids.get(1) + "'");
-        var filter = new SignalFilter(DeliveryStatus.DEAD, SHOP, Optional.empty(), Optional.of(error), ALWAYS, ALWAYS);
-
-        operations.delete(filter, Long.MAX_VALUE, START, COMMAND);
-
-        assertThat(queue.queryColumn("SELECT id FROM signals WHERE body = ''"))
-                .containsExactly(ids.get(expected).toString());
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"FAILED", "DEAD"})
-    void deletionKeepsSignalThatFailsAfterTheCount(DeliveryStatus status) throws SQLException {
-        queue.insertSignals(2);
-        var claimed = claim();
-        Outcome outcome = status == DeliveryStatus.DEAD
-                ? new Outcome.Dead("410", "410")
-                : new Outcome.Failed(Duration.ofHours(1), "500");
-        worker.claims().settle(Map.of(claimed.getLast().handle(), outcome));
-        var counted = operations.count(withStatus(status), START);
-        worker.claims().settle(Map.of(claimed.getFirst().handle(), outcome));
-
-        assertThatThrownBy(() -> operations.delete(withStatus(status), counted.count(), START, COMMAND))
-                .isInstanceOf(TooManySignalsException.class);
-        var unchanged = withStatus(status).withRanges(ALWAYS, ALWAYS.endingBy(counted.changedBefore()));
-        operations.delete(unchanged, counted.count(), START, COMMAND);
-
-        assertThat(queue.queryColumn("SELECT id FROM signals WHERE body = ''"))
-                .containsExactly(ids(claimed).getLast().toString());
+        assertThat(delete(id)).isEqualTo(CHANGED);
     }
 
     @Test
-    void replayByCompletionIncludesOldBacklogAndKeepsItsRangeWhenContinued() throws SQLException {
-        var early = queue.insertSignals(SignalScan.PAGE_SIZE + 2).getLast();
-        completeAll();
-        queue.execute(
-                "UPDATE signals SET received_at = '2019-01-01Z'",
-                "UPDATE deliveries SET finished_at = '2019-01-02Z' WHERE signal = '" + early + "'");
-        var waiting = queue.insertSignals(1).getFirst();
+    void selectionContinuesOverSeveralSteps() throws SQLException {
+        queue.insertSignals(10_500);
+        var request = request(DELETE, true, "name", "status=QUEUED");
 
-        operations.replay(
-                COMPLETED.withRanges(ALWAYS, after(Instant.parse("2020-01-01T00:00:00Z"))), NAME, START, COMMAND);
-        queue.execute("UPDATE deliveries SET status = 'COMPLETED', finished_at = now() WHERE status = 'QUEUED'");
-        operations.replay(COMPLETED.withRanges(ALWAYS, after(Instant.now())), NAME, START, COMMAND);
+        assertThat(operations.step(request).next()).isPresent();
+        var preview = client.finish(request);
 
-        assertThat(queue.queryColumn("SELECT signal FROM deliveries WHERE replay <> 1"))
-                .containsExactlyInAnyOrder(early.toString(), waiting.toString());
+        assertThat(preview.pending().byStatus()).isEqualTo(Map.of("QUEUED", 10_500L));
+        assertThat(preview.preview().orElseThrow().sample())
+                .isEqualTo(client.list(1000).subList(0, 10));
+    }
+
+    @Test
+    void deletesNothingIfMoreSignalsMatchThanAllowed() {
+        queue.insertSignals(BATCH_SIZE + 2);
+        var limited = new BulkRequest(
+                DELETE,
+                QueueClient.filter(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                BATCH_SIZE + 1,
+                COMMAND);
+
+        assertThatThrownBy(() -> operations.step(limited)).isInstanceOf(TooManySignalsException.class);
+        assertThat(queue.statusCounts()).isEqualTo("QUEUED=1002");
+    }
+
+    @Test
+    void deletionReportsWhyItKeptSignals() throws SQLException {
+        queue.insertSignals(4);
+        var request = request(DELETE, true, "name", "status=QUEUED");
+        var preview = client.finish(request);
+        var claimed = ((ClaimResult.Claimed) worker.claims().claim("a", 2, SourceSelection.ALL, Duration.ofHours(1)))
+                .signals();
+        worker.claims().settle(Map.of(claimed.getFirst().handle(), new Outcome.Completed("200")));
+        queue.insertSignals(1);
+
+        var result = client.confirm(request, preview);
+
+        assertThat(result.total()).isEqualTo(2);
+        assertThat(result.left().byStatus()).isEqualTo(Map.of("COMPLETED", 1L, "PROCESSING", 1L));
+        assertThat(queue.statusCounts()).isEqualTo("COMPLETED=1 DELETED=2 PROCESSING=1 QUEUED=1");
     }
 
     @Test
     void concurrentAndLateCopiesOfARequestRepeatNothing() throws Exception {
         queue.insertSignals(3);
         completeAll();
-        var command = new QueueCommand("tester", Optional.empty(), Optional.of("key"));
-        Callable<Batch> first =
-                () -> operations.replay(COMPLETED, NAME, START, command).orElseThrow();
+        var request = new BulkRequest(
+                REPLAY,
+                QueueClient.filter(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of("key"),
+                3,
+                COMMAND);
+        Callable<Batch> first = () -> operations.step(request);
 
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var copy : threads.invokeAll(Collections.nCopies(4, first))) {
                 assertThat(copy.get().total()).isEqualTo(3);
                 completeAll();
-                operations.replay(COMPLETED, NAME, copy.get().next(), command);
+                operations.step(withCursor(request, false, copy.get().next().orElseThrow()));
             }
         }
 
-        assertThat(first.call()).isEqualTo(Batch.alreadyFinished(3));
+        assertThat(first.call())
+                .matches(late ->
+                        late.count() == 0 && late.total() == 3 && late.next().isEmpty());
         assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
         assertThat(queue.queryColumn("SELECT signal_count FROM leadership_orders"))
                 .containsExactly("3");
     }
 
-    private static TimeRange after(Instant start) {
-        return new TimeRange(Optional.of(start), Optional.empty());
+    private static ExpectedState expected(String status, int attempt) {
+        return new ExpectedState(Optional.of(status), Optional.of(attempt));
     }
 
-    private static SignalFilter withStatus(DeliveryStatus status) {
-        return new SignalFilter(status, Optional.empty(), Optional.empty(), Optional.empty(), ALWAYS, ALWAYS);
-    }
-
-    private int count(SignalFilter filter) throws SQLException {
-        return operations.count(filter, START).count();
+    private ChangeResult delete(UUID id) throws SQLException {
+        return operations.delete(id, ExpectedState.ANY, COMMAND);
     }
 
     private void completeAll() {

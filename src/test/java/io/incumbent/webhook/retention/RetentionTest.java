@@ -75,6 +75,22 @@ class RetentionTest {
     }
 
     @Test
+    void deletesOnlyExpiredOperationsWithTheirSignals() throws Exception {
+        leader.execute("""
+                WITH operations AS (
+                    INSERT INTO signal_operations (id, group_name, action, signal_filter, started_at, expires_at)
+                    SELECT gen_random_uuid(), 'orders', 'queue-delete', remaining, now(), now() + remaining::interval
+                      FROM unnest(ARRAY['-1 hour', '1 hour']) AS remaining RETURNING id)
+                INSERT INTO selected_signals SELECT id, n, id, 1, 'DEAD' FROM operations, generate_series(1, 6000) AS n
+                """);
+
+        new OperationRetention(leader, leader.identity()).run(_ -> false);
+
+        assertThat(leader.rows("SELECT signal_filter FROM signal_operations")).containsExactly("1 hour");
+        assertThat(leader.rows("SELECT count(*) FROM selected_signals")).containsExactly("6000");
+    }
+
+    @Test
     void appliesSeparateRetentionToDeadLetters() throws Exception {
         insertSignals("done 8 days ago", "orders", 200, "COMPLETED", "now() - interval '8 days'");
         insertSignals("done 3 days ago", "orders", 200, "COMPLETED", "now() - interval '3 days'");

@@ -18,7 +18,6 @@ import io.incumbent.platform.time.Ticker;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.TestConnections;
 import io.incumbent.webhook.dispatch.delivery.TestDelivery;
-import io.incumbent.webhook.signal.LocalWakeup;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -164,11 +163,6 @@ public final class QueueDatabase implements AutoCloseable {
                 System::nanoTime);
         var claims = new PostgresClaimStore(transactions, limited, maintenance, System::nanoTime);
         return new Worker(fenced, leadership, workers, claims, maintenance, marks, meters);
-    }
-
-    public ManualRetry manualRetry(Worker worker) {
-        return new PostgresManualRetry(
-                newConnectionPool(UnaryOperator.identity()), worker.fenced().identity(), new LocalWakeup());
     }
 
     public ConnectionPool newConnectionPool(UnaryOperator<AgroalDataSource> decorator) {

@@ -63,7 +63,7 @@ public final class IntakeFixture {
         var writers = TestWriters.newWriters(leadership, config, recovery, wakeup, intakeMeters, meters, ticker, loops);
         writer = writers.signals();
         confirmations = writers.confirmations();
-        var rejections = new RejectedSignals(meters, ticker, (_, _) -> {});
+        var rejections = new RejectedSignals(meters, ticker, (_, _, _) -> {});
         flusher = TestBuffers.newFlusher(writer, recovery, rejections, intakeMeters, config, ticker, loops);
         var buffered = TestBuffers.newIntake(flusher, config, ticker);
         var router = new SignalRouter(

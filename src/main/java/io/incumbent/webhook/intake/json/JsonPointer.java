@@ -28,17 +28,22 @@ public record JsonPointer(String text, List<String> tokens) {
 
     /** @throws ConfigurationException if the text is invalid. The error reports the given configuration key. */
     public static JsonPointer of(String key, String text) {
+        return parse(text)
+                .orElseThrow(() -> new ConfigurationException(
+                        key + " is '" + text + "', but it must be a JSON pointer (RFC 6901), for example"
+                                + " /data/id. Within a field name, write ~ as ~0 and / as ~1."));
+    }
+
+    /** Returns the pointer, or empty if the text is invalid. */
+    public static Optional<JsonPointer> parse(String text) {
         if (!SYNTAX.matcher(text).matches()) {
-            throw new ConfigurationException(
-                    key + " is '" + text + "', but it must be a JSON pointer (RFC 6901), for example"
-                            + " /data/id. Within a field name, write ~ as ~0 and / as ~1.");
+            return Optional.empty();
         }
-        return new JsonPointer(
-                text,
-                Arrays.stream(text.split("/", -1))
-                        .skip(1)
-                        .map(token -> token.replace("~1", "/").replace("~0", "~"))
-                        .toList());
+        var tokens = Arrays.stream(text.split("/", -1))
+                .skip(1)
+                .map(token -> token.replace("~1", "/").replace("~0", "~"))
+                .toList();
+        return Optional.of(new JsonPointer(text, tokens));
     }
 
     /**

@@ -110,7 +110,8 @@ final class BodyParser {
     }
 
     private static InvalidRequestException invalidSecret(BodySecret secret) {
-        return InvalidRequestException.unauthenticated(SignatureErrors.invalidSecret(List.of(secret.location())));
+        return new InvalidRequestException(
+                SignatureErrors.invalidSecret(List.of(secret.location()), /* present= */ true));
     }
 
     private static boolean isForm(IntakeRequest.Head head) {

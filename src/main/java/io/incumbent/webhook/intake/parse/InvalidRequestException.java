@@ -19,10 +19,6 @@ public final class InvalidRequestException extends RuntimeException {
         return new InvalidRequestException(new InvalidRequest.Malformed(detail));
     }
 
-    static InvalidRequestException unauthenticated(String detail) {
-        return new InvalidRequestException(new InvalidRequest.Unauthenticated(detail));
-    }
-
     public InvalidRequest result() {
         return result;
     }

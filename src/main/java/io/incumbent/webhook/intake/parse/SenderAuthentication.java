@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.BearerTokens;
 import io.incumbent.platform.auth.Sha256;
+import io.incumbent.webhook.intake.AuthenticationFailure;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
@@ -118,8 +119,8 @@ sealed interface SenderAuthentication {
             return verifier.usesPublicKey();
         }
 
-        private static void reject(String reason) {
-            throw InvalidRequestException.unauthenticated(reason);
+        private static void reject(InvalidRequest reason) {
+            throw new InvalidRequestException(reason);
         }
     }
 
@@ -131,8 +132,11 @@ sealed interface SenderAuthentication {
                 var problem = values.isEmpty()
                         ? "The Authorization header is missing."
                         : "The Authorization header does not contain a valid token.";
-                throw InvalidRequestException.unauthenticated(
-                        problem + " Send exactly one header of the form 'Authorization: Bearer <token>'.");
+                throw new InvalidRequestException(new InvalidRequest.Unauthenticated(
+                        values.isEmpty()
+                                ? AuthenticationFailure.MISSING_CREDENTIALS
+                                : AuthenticationFailure.WRONG_SECRET,
+                        problem + " Send exactly one header of the form 'Authorization: Bearer <token>'."));
             }
             head.authenticated().set(true);
         }
@@ -180,7 +184,8 @@ sealed interface SenderAuthentication {
                 }
             }
             if (!matched) {
-                throw InvalidRequestException.unauthenticated(SignatureErrors.invalidSecret(locations));
+                boolean present = !head.values().atFirstPresent(locations).isEmpty();
+                throw new InvalidRequestException(SignatureErrors.invalidSecret(locations, present));
             }
             head.authenticated().set(true);
         }

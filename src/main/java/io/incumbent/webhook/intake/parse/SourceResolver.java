@@ -66,6 +66,12 @@ public class SourceResolver {
         return settingsByName;
     }
 
+    /** Returns the source name of a request if the operator has chosen it, as opposed to the sender. */
+    public Optional<String> knownName(List<String> names) {
+        return Optional.of(firstName(names))
+                .filter(name -> name.equals(DEFAULT_SOURCE) || configured.containsKey(name));
+    }
+
     /** Returns the first of the source names that a request specifies, or the default name if there is none. */
     public static String firstName(List<String> names) {
         return names.isEmpty() ? DEFAULT_SOURCE : names.getFirst();

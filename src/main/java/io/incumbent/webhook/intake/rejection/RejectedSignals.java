@@ -6,6 +6,7 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.AuthenticationFailure;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
@@ -106,7 +107,7 @@ public class RejectedSignals {
                     rejection(Reason.CONFLICT, "Signal " + id + " has the same idempotency key but a different body.");
                 case IntakeResult.Rejected _ -> rejection(Reason.REJECTED, "This instance is not the leader.");
                 case InvalidRequest.Malformed malformed -> rejection(Reason.MALFORMED, malformed.redactedDetail());
-                case InvalidRequest.Unauthenticated(var detail) -> rejection(Reason.UNAUTHENTICATED, detail);
+                case InvalidRequest.Unauthenticated(var _, var detail) -> rejection(Reason.UNAUTHENTICATED, detail);
                 case InvalidRequest.IntakeClosed(var detail) -> rejection(Reason.CLOSED, detail);
             };
         }
@@ -135,19 +136,20 @@ public class RejectedSignals {
     /** A webhook that the outage buffer has dropped, with its idempotency key and the time since its arrival. */
     public record Dropped(UUID id, String source, String key, Duration age) {}
 
-    /** Is notified of each webhook that was authenticated and then lost. It must not block. */
-    public interface LossListener {
-        void onLoss(String source, String reason);
+    /** Is notified of the rejections that the status of the group shows. It must not block. */
+    public interface Listener {
+        /** @param authenticated whether the sender was authenticated, so that a webhook was lost */
+        void onRejection(String source, String reason, boolean authenticated);
     }
 
     private static final Log LOG = Log.of(RejectedSignals.class);
 
     private final RateLimitedLog limitedLog;
     private final MeterRegistry registry;
-    private final LossListener losses;
+    private final Listener listener;
 
-    public RejectedSignals(MeterRegistry registry, Ticker ticker, LossListener losses) {
-        this.losses = losses;
+    public RejectedSignals(MeterRegistry registry, Ticker ticker, Listener listener) {
+        this.listener = listener;
         this.registry = registry;
         this.limitedLog = new RateLimitedLog(LOG, ticker::nanos);
         for (var reason : Reason.values()) {
@@ -170,7 +172,8 @@ public class RejectedSignals {
         counter(reason).increment();
         if (authenticated && reason.isLoss()) {
             lossCounter(reason).increment();
-            losses.onLoss(Source.VALID_NAME.matcher(source).matches() ? source : "(invalid)", reason.code());
+            listener.onRejection(
+                    Source.VALID_NAME.matcher(source).matches() ? source : "(invalid)", reason.code(), true);
         }
     }
 
@@ -188,6 +191,15 @@ public class RejectedSignals {
         message = message.withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
         // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
         limitedLog.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.code(), message, null);
+    }
+
+    /**
+     * Adds a request that anyone could have sent to the status, in addition to {@link #record}.
+     *
+     * @param source empty unless the operator has chosen the name, because no text of such a request may be stored
+     */
+    public void recordUnauthenticated(Optional<String> source, AuthenticationFailure failure) {
+        listener.onRejection(source.orElse("(unknown)"), failure.code(), false);
     }
 
     /** Records a webhook whose sender has been asked to retry, but is not known to do so. */

@@ -18,18 +18,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 
 /**
- * Adds up this instance's lost webhooks, and stores the totals for the status of the group. However many requests are
+ * Adds up this instance's rejected webhooks, and stores the totals for the status of the group. However many requests are
  * rejected, it makes at most one write per second, and no request waits for it.
  */
 @Singleton
-class RejectionTotals implements RejectedSignals.LossListener {
+class RejectionTotals implements RejectedSignals.Listener {
 
     private static final Log LOG = Log.of(RejectionTotals.class);
     private static final Duration WRITE_INTERVAL = Duration.ofSeconds(1);
     private static final SqlStatement SAVE =
             SqlStatement.load("webhook/rejections.sql", "save").expendable();
 
-    private record Key(String source, String reason) {}
+    private record Key(String source, String reason, boolean authenticated) {}
 
     private record Total(long count, long firstNanos, long lastNanos) {}
 
@@ -50,14 +50,18 @@ class RejectionTotals implements RejectedSignals.LossListener {
     }
 
     @Override
-    public synchronized void onLoss(String source, String reason) {
+    public synchronized void onRejection(String source, String reason, boolean authenticated) {
         long now = ticker.nanos();
         totals.values().removeIf(total -> now - total.lastNanos() > RejectedWebhooks.MAX_AGE.toNanos());
-        var key = new Key(source, reason);
+        var key = new Key(source, reason, authenticated);
         var previous = totals.getOrDefault(key, new Total(0, now, now));
         totals.putLast(key, new Total(previous.count() + 1, previous.firstNanos(), now));
-        if (totals.size() > RejectedWebhooks.MAX_ENTRIES) {
-            totals.pollFirstEntry();
+        // Each kind has its own limit, so that unauthenticated clients cannot displace the lost webhooks.
+        var sameKind = totals.keySet().stream()
+                .filter(other -> other.authenticated() == authenticated)
+                .toList();
+        if (sameKind.size() > RejectedWebhooks.MAX_ENTRIES) {
+            totals.remove(sameKind.getFirst());
         }
         requestWrite();
     }
@@ -91,6 +95,9 @@ class RejectionTotals implements RejectedSignals.LossListener {
     private synchronized SqlStatement beginWrite() {
         writeRequested = false;
         return SAVE.with("instance", identity.instance())
+                .with(
+                        "authenticated",
+                        totals.keySet().stream().map(Key::authenticated).toArray(Boolean[]::new))
                 .with("sources", totals.keySet().stream().map(Key::source).toArray(String[]::new))
                 .with("reasons", totals.keySet().stream().map(Key::reason).toArray(String[]::new))
                 .with("counts", column(Total::count))

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.intake.source;
 
+import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.request.RequestValues;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param authentication the source's own authentication, or empty if it has no scheme
  * @param credentials what must not be stored
  * @param eventId the location of the provider's event ID, which becomes the idempotency key of the signal
+ * @param eventType the alternative locations of the provider's event type, which lists show
  * @param headers the lowercase names of the headers to store. A trailing {@code *} matches any suffix.
  * @param acceptsAnyBody whether the body may be something other than JSON
  * @param successResponse the response that the provider expects once its webhook is stored, or empty for the default
@@ -26,6 +28,7 @@ public record Source(
         Optional<AuthMethod> authentication,
         Credentials credentials,
         Optional<EventId> eventId,
+        List<Location> eventType,
         RetryBehavior retryBehavior,
         List<String> headers,
         boolean acceptsAnyBody,

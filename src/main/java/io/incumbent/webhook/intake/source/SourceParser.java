@@ -42,6 +42,9 @@ final class SourceParser {
                 authentication,
                 credentials(authentication),
                 eventId,
+                settings.text("event-type")
+                        .map(text -> Location.parseAlternatives(settings.key("event-type"), text))
+                        .orElse(List.of()),
                 parseRetryBehavior(eventId.isPresent()),
                 parseHeaders(authentication),
                 parseAcceptsAnyBody(authentication),

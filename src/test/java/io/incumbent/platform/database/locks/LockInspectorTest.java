@@ -48,8 +48,7 @@ class LockInspectorTest extends InspectorFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"requests.sql, lock_bodies", "arrival_order.sql, lock_sources", "queue_operations.sql, lock_beginnings"
-    })
+    @CsvSource({"requests.sql, lock_bodies", "arrival_order.sql, lock_sources", "bulk_operations.sql, lock_beginnings"})
     void recognizesHoldersOfQueueLocks(String file, String name) throws Exception {
         var statements = (MARKER + ";BEGIN;" + SqlStatement.load("webhook/" + file, name))
                 .replace("WHEN ?", "WHEN false")

@@ -30,7 +30,7 @@ class RejectedSignalsTest {
     private final AtomicLong now = new AtomicLong();
     private final List<String> losses = new ArrayList<>();
     private final RejectedSignals rejections =
-            new RejectedSignals(meters, now::get, (source, reason) -> losses.add(source + " " + reason));
+            new RejectedSignals(meters, now::get, (source, reason, _) -> losses.add(source + " " + reason));
 
     @Test
     void throttlesLoggingButCountsEveryRejection() {

@@ -53,6 +53,7 @@ class SignatureVerifierTest {
         var request = new RequestValues(
                 name -> headers.getOrDefault(name, List.of()), _ -> List.of(), Optional.empty(), FormData.EMPTY);
         return verifier.findError(request, new byte[0], Instant.EPOCH, Duration.ofMinutes(5))
-                .orElseThrow();
+                .orElseThrow()
+                .detail();
     }
 }

@@ -1,11 +1,13 @@
-package io.incumbent.webhook.query;
+package io.incumbent.webhook.search;
 
+import static io.incumbent.webhook.operations.QueueClient.filter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.query.QueryConfig;
 import io.incumbent.platform.database.query.QueryRunner;
@@ -14,12 +16,13 @@ import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
-import io.incumbent.webhook.dispatch.queue.ManualRetry;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.RetryResult;
-import io.incumbent.webhook.dispatch.queue.ManualRetry.Retryable;
-import io.incumbent.webhook.dispatch.queue.Selections;
-import io.incumbent.webhook.query.SignalQueries.Filter;
-import io.incumbent.webhook.signal.DeliveryStatus;
+import io.incumbent.webhook.intake.source.Source;
+import io.incumbent.webhook.intake.source.SourcesConfig;
+import io.incumbent.webhook.operations.QueueCommand;
+import io.incumbent.webhook.operations.QueueOperations;
+import io.incumbent.webhook.operations.QueueOperations.ChangeResult;
+import io.incumbent.webhook.operations.QueueOperations.ExpectedState;
+import io.incumbent.webhook.query.SignalQueries;
 import io.incumbent.webhook.signal.LocalWakeup;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -28,15 +31,17 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.microprofile.config.ConfigProvider;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,15 +51,16 @@ import org.junit.jupiter.api.Timeout;
 @TestProfile(LeadershipStoreProfile.class)
 @Timeout(60)
 @NeedsServers
-class SignalQueriesTest {
-
-    private static final Filter NO_FILTER = filter(Optional.empty(), Optional.empty());
+class SignalSearchTest {
 
     @Inject
     SignalQueries signalQueries;
 
     @Inject
-    ManualRetry manualRetry;
+    SignalSearch search;
+
+    @Inject
+    QueueOperations operations;
 
     @Inject
     LocalWakeup wakeup;
@@ -94,7 +100,7 @@ class SignalQueriesTest {
                            'outcome', 'lost', 'detail', NULL))
                 """);
 
-        var found = signalQueries.findById(id).orElseThrow();
+        var found = search.findById(id).orElseThrow();
 
         assertThat(found.entry().orderingKey()).contains("customer-17");
         assertThat(found.entry().status()).isEqualTo("DEAD");
@@ -130,27 +136,23 @@ class SignalQueriesTest {
                        'from', clock_timestamp(), 'to', clock_timestamp(), 'outcome', 'parked', 'detail', 'later'))
                 """);
 
-        var found = signalQueries.findById(id).orElseThrow();
+        var found = search.findById(id).orElseThrow();
 
         assertThat(found.entry().status()).isEqualTo("PARKED");
         assertThat(found.attempts())
                 .as("the current attempt is omitted for an unknown status")
                 .singleElement()
                 .satisfies(attempt -> assertThat(attempt.outcome()).isEqualTo("parked"));
-        assertThat(signalQueries.findNewest(NO_FILTER, 10))
-                .extracting(SignalQueries.Entry::status)
-                .containsExactly("PARKED");
-        assertThat(manualRetry.retry(id, "test")).isEqualTo(new RetryResult.NotRetryable("PARKED"));
-        assertThat(manualRetry.retry(Selections.all(Retryable.DEAD), 10, "test").retried())
-                .isZero();
-        assertThat(signalQueries.findById(id).orElseThrow().entry()).isEqualTo(found.entry());
+        assertThat(find()).extracting(SignalSearch.Entry::status).containsExactly("PARKED");
+        assertThat(retry(id, "test")).isEqualTo(new ChangeResult.Left("PARKED"));
+        assertThat(search.findById(id).orElseThrow().entry()).isEqualTo(found.entry());
     }
 
     @Test
     void newSignalHasNoAttempts() {
         var id = insertSignal("shop", "QUEUED", 0);
 
-        assertThat(signalQueries.findById(id).orElseThrow().attempts()).isEmpty();
+        assertThat(search.findById(id).orElseThrow().attempts()).isEmpty();
         assertThat(signalQueries.findQueued(id)).hasValueSatisfying(queued -> {
             assertThat(queued.source()).isEqualTo("shop");
             assertThat(queued.elapsed()).isLessThan(Duration.ofHours(1));
@@ -163,36 +165,10 @@ class SignalQueriesTest {
         PostgresServer.execute(
                 url, "UPDATE signals SET group_name = 'invoices'", "UPDATE deliveries SET group_name = 'invoices'");
 
-        assertThat(signalQueries.findById(id)).isEmpty();
+        assertThat(search.findById(id)).isEmpty();
         assertThat(signalQueries.findQueued(id)).isEmpty();
-        assertThat(signalQueries.findNewest(NO_FILTER, 10)).isEmpty();
-        assertThat(manualRetry.retry(id, "test")).isInstanceOf(RetryResult.NotFound.class);
-        assertThat(manualRetry.retry(Selections.all(Retryable.DEAD), 10, "test"))
-                .isEqualTo(new ManualRetry.BulkResult(0, false));
-    }
-
-    @Test
-    void listsNewestFirstAndAppliesFilters() {
-        var first = insertSignal("shop", "QUEUED", 0);
-        var second = insertSignal("bank", "DEAD", 1);
-        var third = insertSignal("shop", "DEAD", 1);
-        var fourth = insertSignal("shop", "FAILED", 1);
-
-        assertThat(ids(signalQueries.findNewest(NO_FILTER, 10))).containsExactly(fourth, third, second, first);
-        assertThat(ids(signalQueries.findNewest(NO_FILTER, 2))).containsExactly(fourth, third);
-        assertThat(ids(findNewest("DEAD", null, null))).containsExactly(third, second);
-        assertThat(ids(findNewest(null, "shop", null))).containsExactly(fourth, third, first);
-        assertThat(ids(findNewest("DEAD", "shop", null))).containsExactly(third);
-        assertThat(ids(findNewest(null, null, third))).containsExactly(second, first);
-        assertThat(ids(findNewest("DEAD", null, third))).containsExactly(second);
-        assertThat(ids(findNewest(null, "shop' OR true --", null))).isEmpty();
-        assertThat(ids(signalQueries.findNewest(filter(Optional.of(first.toString()), Optional.empty()), 10)))
-                .as("a key matches in any source")
-                .containsExactly(first);
-        assertThat(ids(signalQueries.findNewest(filter(Optional.of(second.toString()), Optional.empty()), 10)))
-                .containsExactly(second);
-        assertThat(ids(signalQueries.findNewest(filter(Optional.of("unknown"), Optional.empty()), 10)))
-                .isEmpty();
+        assertThat(find()).isEmpty();
+        assertThat(retry(id, "test")).isInstanceOf(ChangeResult.NotFound.class);
     }
 
     /**
@@ -217,16 +193,15 @@ class SignalQueriesTest {
                 });
             }
             var before = Optional.<UUID>empty();
-            List<UUID> page;
             do {
                 int insertedBefore = inserted.get();
-                page = ids(signalQueries.findNewest(filter(Optional.empty(), before), 7));
-                seenIds.addAll(page);
-                before = page.isEmpty() ? before : Optional.of(page.getLast());
+                var page = search.find(filter(), before, 7);
+                seenIds.addAll(ids(page.signals()));
+                before = page.next();
                 while (inserted.get() == insertedBefore) {
                     Thread.onSpinWait();
                 }
-            } while (!page.isEmpty());
+            } while (before.isPresent());
             stop.set(true);
         }
 
@@ -241,9 +216,9 @@ class SignalQueriesTest {
         wakeup.onSignalsDue(wakeups::incrementAndGet);
         var id = insertSignal("shop", "DEAD", 3);
 
-        assertThat(manualRetry.retry(id, "10.0.0.7 token=3fa1b2c4")).isEqualTo(new RetryResult.Queued());
+        assertThat(retry(id, "10.0.0.7 token=3fa1b2c4")).isEqualTo(new ChangeResult.Changed());
 
-        var found = signalQueries.findById(id).orElseThrow();
+        var found = search.findById(id).orElseThrow();
         assertThat(found.retriedBy()).contains("10.0.0.7 token=3fa1b2c4");
         assertThat(found.retriedAt().orElseThrow())
                 .isAfterOrEqualTo(found.entry().receivedAt());
@@ -257,7 +232,7 @@ class SignalQueriesTest {
         });
         assertThat(wakeups).as("the dispatcher is woken").hasValue(1);
         assertThat(recentlyRetriedIds()).as("the retry age is reset").containsExactly(id.toString());
-        assertThat(manualRetry.retry(id, "test")).isEqualTo(new RetryResult.NotRetryable("QUEUED"));
+        assertThat(retry(id, "test")).isEqualTo(new ChangeResult.Left("QUEUED"));
         assertThat(wakeups).hasValue(1);
     }
 
@@ -268,59 +243,16 @@ class SignalQueriesTest {
         var completed = insertSignal("shop", "COMPLETED", 1);
         PostgresServer.execute(url, "UPDATE deliveries SET due_at = clock_timestamp() + interval '1 hour'");
 
-        assertThat(manualRetry.retry(failed, "test")).isEqualTo(new RetryResult.Queued());
-        assertThat(manualRetry.retry(processing, "test")).isEqualTo(new RetryResult.NotRetryable("PROCESSING"));
-        assertThat(manualRetry.retry(completed, "test"))
+        assertThat(retry(failed, "test")).isEqualTo(new ChangeResult.Changed());
+        assertThat(retry(processing, "test")).isEqualTo(new ChangeResult.Left("PROCESSING"));
+        assertThat(retry(completed, "test"))
                 .as("a completed signal can be replayed")
-                .isEqualTo(new RetryResult.Queued());
-        assertThat(manualRetry.retry(UUID.randomUUID(), "test")).isEqualTo(new RetryResult.NotFound());
-        assertThat(ids(findNewest("QUEUED", null, null))).containsExactlyInAnyOrder(failed, completed);
+                .isEqualTo(new ChangeResult.Changed());
+        assertThat(retry(UUID.randomUUID(), "test")).isEqualTo(new ChangeResult.NotFound());
+        assertThat(ids(find("status=QUEUED"))).containsExactlyInAnyOrder(failed, completed);
         assertThat(recentlyRetriedIds())
                 .as("the retry age is reset")
                 .containsExactlyInAnyOrder(failed.toString(), completed.toString());
-    }
-
-    @Test
-    void retriesDeadLettersInBatchesOldestFirst() throws SQLException {
-        var dead = new ArrayList<UUID>();
-        for (int i = 0; i < 5; i++) {
-            dead.add(insertSignal("shop", "DEAD", 1));
-        }
-        var other = insertSignal("bank", "DEAD", 1);
-
-        assertThat(manualRetry.retry(Selections.ofSource(Retryable.DEAD, "shop"), 2, "test"))
-                .isEqualTo(new ManualRetry.BulkResult(2, true));
-        assertThat(ids(findNewest("QUEUED", null, null))).containsExactly(dead.get(1), dead.get(0));
-        assertThat(manualRetry.retry(Selections.ofSource(Retryable.DEAD, "shop"), 3, "test"))
-                .isEqualTo(new ManualRetry.BulkResult(3, false));
-        assertThat(ids(findNewest("DEAD", null, null))).containsExactly(other);
-        assertThat(manualRetry.retry(Selections.all(Retryable.DEAD), 1000, "test"))
-                .isEqualTo(new ManualRetry.BulkResult(1, false));
-    }
-
-    /** When operators retry concurrently, each signal is retried exactly once, and no call waits for another. */
-    @Test
-    void concurrentBulkRetriesRetryEachSignalOnce() throws Exception {
-        for (int i = 0; i < 100; i++) {
-            insertSignal("shop", "DEAD", 1);
-        }
-        var retried = new AtomicInteger();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (int i = 0; i < 4; i++) {
-                var _ = threads.submit(() -> {
-                    boolean more = true;
-                    while (more) {
-                        var dead = manualRetry.retry(Selections.all(Retryable.DEAD), 10, "test");
-                        retried.addAndGet(dead.retried());
-                        more = dead.more();
-                    }
-                    return null;
-                });
-            }
-        }
-
-        assertThat(retried).hasValue(100);
-        assertThat(ids(findNewest("QUEUED", null, null))).hasSize(100);
     }
 
     @Test
@@ -335,26 +267,84 @@ class SignalQueriesTest {
                 """, "ANALYZE signals, deliveries");
         try (var session = PostgresServer.connect(url)) {
             session.setAutoCommit(false);
-            var queries = new PostgresSignalQueries(new QueryRunner(pool, identity, config, 1) {
+            var runner = new QueryRunner(pool, identity, config, 1) {
                 @Override
                 public <T> List<T> query(SqlStatement statement, Sql.RowMapper<T> row) {
                     return assertDoesNotThrow(() -> statement.query(session, row));
                 }
-            });
+            };
+            var inSession = new PostgresSignalSearch(runner, new SignalScan(runner, System::nanoTime), Map.of());
             for (int i = 0; i < 15; i++) { // enough executions for PostgreSQL to cache a generic plan
-                queries.findNewest(filterBy(null, "shop", null), 5);
+                inSession.find(filter(), Optional.empty(), 5);
             }
 
-            for (var status : List.of("QUEUED", "PROCESSING", "FAILED", "DEAD")) {
-                assertThat(queries.findNewest(filterBy(status, null, null), 50)).hasSize(1);
+            for (var criterion :
+                    List.of("status=QUEUED", "status=PROCESSING", "status=FAILED", "status=DEAD", "key=7")) {
+                assertThat(inSession
+                                .find(filter(criterion), Optional.empty(), 50)
+                                .signals())
+                        .hasSize(1);
             }
-            assertThat(queries.findNewest(filterBy(null, "quiet", null), 50)).hasSize(4);
+            assertThat(inSession
+                            .find(filter("source=quiet"), Optional.empty(), 50)
+                            .signals())
+                    .hasSize(4);
 
             var tuplesReadSql = "SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class"
                     + " WHERE relname ~ '^(signals|deliveries)'";
             assertThat(Sql.<Long>queryOne(session, tuplesReadSql, row -> row.getLong(1)))
                     .isLessThan(1_000);
         }
+    }
+
+    @Test
+    void showsTheEventTypeFromAHeaderOrTheBody() {
+        var sources = new HashMap<String, Source>();
+        for (var scheme : List.of("github", "stripe", "hubspot", "telegram")) {
+            insertSignal(scheme, "QUEUED", 0);
+            var settings = Map.of(
+                    "incumbent.sources.%s.scheme".formatted(scheme),
+                    scheme,
+                    "incumbent.sources.%s.secret".formatted(scheme),
+                    "a-secret-of-sufficient-length");
+            sources.putAll(Source.all(TestConfig.of(SourcesConfig.class, settings)));
+        }
+        PostgresServer.execute(
+                url,
+                "UPDATE signals SET body = '{\"type\": \"invoice.paid\"}', headers = E'x-github-event: push\\n'",
+                "UPDATE signals SET body = '[{\"subscriptionType\": \"a\"}, {\"subscriptionType\": \"b\"}]'"
+                        + " WHERE source = 'hubspot'");
+        var runner = new QueryRunner(pool, identity, config, 1);
+
+        var page = new PostgresSignalSearch(runner, new SignalScan(runner, System::nanoTime), sources)
+                .find(filter(), Optional.empty(), 10);
+
+        assertThat(page.signals().reversed())
+                .extracting(entry -> entry.eventType().orElse("none"))
+                .containsExactly("push", "invoice.paid", "a, b", "none");
+    }
+
+    /** Parsing these bodies takes many times as long as one statement may run. */
+    @Test
+    void searchOfLargeBodiesContinuesWhereItsTimeWasUp() {
+        var expected = new ArrayList<UUID>();
+        for (int i = 0; i < 40; i++) {
+            expected.addFirst(insertSignal("shop", "COMPLETED", 1));
+        }
+        PostgresServer.execute(
+                url, "UPDATE signals SET body = convert_to('[' || repeat('0,', 200000) || '1]', 'UTF8')");
+        var clock = new AtomicLong();
+        var scan = new SignalScan(
+                new QueryRunner(pool, identity, config, 1),
+                () -> clock.addAndGet(Duration.ofMinutes(1).toNanos()));
+        var found = new ArrayList<UUID>();
+
+        var cursor = Optional.<UUID>empty();
+        do {
+            cursor = scan.scan(filter("where=/200000=1"), cursor, 1000, match -> found.add(match.signal()));
+        } while (cursor.isPresent());
+
+        assertThat(found).isEqualTo(expected);
     }
 
     private List<String> recentlyRetriedIds() throws SQLException {
@@ -371,25 +361,16 @@ class SignalQueriesTest {
         }
     }
 
-    private List<SignalQueries.Entry> findNewest(
-            @Nullable String status, @Nullable String source, @Nullable UUID before) {
-        return signalQueries.findNewest(filterBy(status, source, before), 1000);
+    private List<SignalSearch.Entry> find(String... criteria) {
+        return search.find(filter(criteria), Optional.empty(), 1000).signals();
     }
 
-    private static Filter filterBy(@Nullable String status, @Nullable String source, @Nullable UUID before) {
-        return new Filter(
-                Optional.ofNullable(status).map(DeliveryStatus::valueOf),
-                Optional.ofNullable(source),
-                Optional.empty(),
-                Optional.ofNullable(before));
+    private ChangeResult retry(UUID id, String issuedBy) throws SQLException {
+        return operations.retry(id, ExpectedState.ANY, new QueueCommand(issuedBy, Optional.empty()));
     }
 
-    private static Filter filter(Optional<String> key, Optional<UUID> before) {
-        return new Filter(Optional.empty(), Optional.empty(), key, before);
-    }
-
-    private static List<UUID> ids(Collection<SignalQueries.Entry> entries) {
-        return entries.stream().map(SignalQueries.Entry::id).toList();
+    private static List<UUID> ids(Collection<SignalSearch.Entry> entries) {
+        return entries.stream().map(SignalSearch.Entry::id).toList();
     }
 
     private UUID insertSignal(String source, String status, int attempt) {

@@ -1,0 +1,193 @@
+package io.incumbent.webhook.operations;
+
+import static java.util.stream.Collectors.partitioningBy;
+
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.webhook.operations.Operation.Phase;
+import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
+import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException;
+import io.incumbent.webhook.search.SignalScan;
+import io.incumbent.webhook.search.SignalState;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.commons.lang3.function.FailableFunction;
+
+/**
+ * Retries or deletes many signals in short steps. An operation first records the matching signals with their state,
+ * which is where a dry run stops. It then changes them in their order of arrival, and leaves alone those whose state is
+ * no longer the recorded one.
+ *
+ * <p>Each step commits its changes together with the progress. Any instance can therefore continue an operation, and a
+ * step that is repeated, late or concurrent with another handles no signal twice.
+ */
+record BulkOperations(ConnectionPool connections, String group, SignalScan scan, AuditTrail audit) {
+
+    /** Limits how long a step holds row locks. */
+    static final int BATCH_SIZE = 1_000;
+
+    private static final int MAX_SELECTED_PER_STEP = 10_000;
+    private static final int SAMPLE_SIZE = 10;
+
+    /** @param continued whether a first request has found an unfinished operation with its name */
+    private record Opened(Operation operation, boolean continued) {}
+
+    /** @param count the number of signals that a step has selected or changed */
+    private record Step(Operation operation, long count) {}
+
+    Batch step(BulkRequest request) throws SQLException {
+        var opened = inTransaction(request, table -> open(table, request));
+        var operation = opened.operation();
+        var step = operation.phase() == Phase.SELECTING
+                ? select(operation, request)
+                : new Step(operation, operation.pending().total());
+        Optional<Batch.Preview> preview = Optional.empty();
+        if (step.operation().phase() == Phase.SELECTING) {
+            step = new Step(step.operation(), request.dryRun() ? step.count() : 0);
+        } else if (request.dryRun()) {
+            var sample = inTransaction(request, table -> table.newestSignals(operation, SAMPLE_SIZE));
+            preview = Optional.of(new Batch.Preview(sample, new BatchCursor(operation.id(), /* last= */ false)));
+        } else {
+            step = inTransaction(request, table -> change(table, operation.id(), request));
+        }
+        return toBatch(step, opened.continued(), preview);
+    }
+
+    /** Finds the operation by its cursor, its idempotency key or its name, in this order, or else begins one. */
+    private Opened open(OperationTable table, BulkRequest request) throws SQLException {
+        if (request.cursor().isPresent()) {
+            var operation = lock(table, request.cursor().get().operation());
+            if (operation.command().isEmpty() && !hasSameFilter(operation, request)) {
+                throw new UnknownOperationException();
+            }
+            return new Opened(operation, false);
+        }
+        var now = table.lockBeginnings();
+        var repeated = table.lockByKey(request.idempotencyKey());
+        if (repeated.isPresent()) {
+            return new Opened(repeated.get(), false);
+        }
+        var unfinished = table.lockUnfinished(request.name()).filter(found -> canContinue(found, request));
+        var operation = unfinished.isPresent()
+                ? unfinished.get()
+                : table.insert(request.filter().unchangedSince(now).describe(), now);
+        table.addKey(operation, request.idempotencyKey());
+        if (!request.dryRun()) {
+            table.makeResumable(operation, request.name());
+        }
+        return new Opened(operation, unfinished.isPresent());
+    }
+
+    /** Once the selection is complete, the filter no longer matters. Its relative times may have moved on. */
+    private static boolean canContinue(Operation unfinished, BulkRequest request) {
+        return unfinished.phase() == Phase.CHANGING
+                ? !request.dryRun() || unfinished.pending().total() > 0
+                : !request.dryRun() && hasSameFilter(unfinished, request);
+    }
+
+    private static boolean hasSameFilter(Operation operation, BulkRequest request) {
+        return request.filter().unchangedSince(operation.startedAt()).describe().equals(operation.filter());
+    }
+
+    /** Scans outside of any transaction, so that a slow search holds no lock. */
+    private Step select(Operation operation, BulkRequest request) throws SQLException {
+        var matches = new ArrayList<SignalState>();
+        var filter = request.filter().unchangedSince(operation.startedAt());
+        var next = scan.scan(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP, matches::add);
+        var applicable =
+                matches.stream().collect(partitioningBy(it -> request.change().appliesTo(it.status())));
+        var selected = applicable.getOrDefault(true, List.of());
+        var skipped = applicable.getOrDefault(false, List.of());
+        return inTransaction(request, table -> {
+            var current = lock(table, operation.id());
+            if (!current.equals(operation)) {
+                return new Step(current, 0); // Another request has made this step in the meantime.
+            }
+            var updated = current.afterSelecting(countStatuses(selected), countStatuses(skipped), next);
+            table.addSignals(updated, selected.reversed());
+            table.save(updated);
+            return new Step(updated, selected.size());
+        });
+    }
+
+    private Step change(OperationTable table, UUID id, BulkRequest request) throws SQLException {
+        var before = lock(table, id);
+        var operation = before.phase() == Phase.SELECTED ? confirm(table, before, request) : before;
+        if (operation.phase() == Phase.CHANGING) {
+            operation = changeBatch(table, operation, request);
+        }
+        table.save(operation);
+        return new Step(operation, operation.changed() - before.changed());
+    }
+
+    private Operation confirm(OperationTable table, Operation operation, BulkRequest request) throws SQLException {
+        long selected = operation.pending().total();
+        if (selected > request.maxCount()) {
+            throw new TooManySignalsException(selected, request.maxCount());
+        }
+        if (selected == 0) {
+            return operation.finished();
+        }
+        table.makeResumable(operation, request.name());
+        return operation.changingAs(audit.add(
+                table.connection(),
+                request.change().action,
+                request.filter().source(),
+                Optional.of(operation.filter()),
+                request.command()));
+    }
+
+    private Operation changeBatch(OperationTable table, Operation operation, BulkRequest request) throws SQLException {
+        var signals = table.takeSignals(operation, BATCH_SIZE);
+        var skipped = new SignalUpdates(table.connection(), group)
+                .changeIfUnchanged(request.change(), signals, request.command());
+        long lastArrival =
+                signals.stream().mapToLong(SignalState::arrival).max().orElse(operation.nextArrival());
+        var updated = operation.afterChanging(countStatuses(signals), skipped, lastArrival);
+
+        // If the response to the last batch is lost, the caller repeats its command, and a new replay would deliver
+        // everything once more. A replay therefore finishes only when the caller shows that it has seen that response.
+        boolean acknowledged = request.change() != SignalChange.REPLAY
+                || request.cursor().filter(BatchCursor::last).isPresent();
+        boolean finished = acknowledged && updated.pending().total() == 0;
+        audit.recordProgress(
+                table.connection(), updated.command().orElseThrow(), updated.changed() - operation.changed(), finished);
+        return finished ? updated.finished() : updated;
+    }
+
+    private static Batch toBatch(Step step, boolean continued, Optional<Batch.Preview> preview) {
+        var operation = step.operation();
+        boolean last =
+                operation.phase() == Phase.CHANGING && operation.pending().total() == 0;
+        boolean done = preview.isPresent() || operation.phase() == Phase.FINISHED;
+        return new Batch(
+                step.count(),
+                operation.changed(),
+                operation.pending(),
+                operation.left(),
+                done ? Optional.empty() : Optional.of(new BatchCursor(operation.id(), last)),
+                operation.startedAt(),
+                continued,
+                preview);
+    }
+
+    private static Operation lock(OperationTable table, UUID id) throws SQLException {
+        return table.lock(id).orElseThrow(UnknownOperationException::new);
+    }
+
+    private static StatusCounts countStatuses(List<SignalState> signals) {
+        return StatusCounts.of(signals.stream().map(SignalState::status));
+    }
+
+    private <T> T inTransaction(BulkRequest request, FailableFunction<OperationTable, T, SQLException> work)
+            throws SQLException {
+        return connections.withConnection(connection -> {
+            connection.setAutoCommit(false);
+            var result = work.apply(new OperationTable(connection, group, request.change()));
+            connection.commit();
+            return result;
+        });
+    }
+}

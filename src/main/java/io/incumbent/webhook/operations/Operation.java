@@ -1,0 +1,70 @@
+package io.incumbent.webhook.operations;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The progress of a bulk operation. The comments on the table {@code signal_operations} explain the components. */
+record Operation(
+        UUID id,
+        String filter,
+        Instant startedAt,
+        Phase phase,
+        Optional<UUID> scanBefore,
+        long nextArrival,
+        StatusCounts pending,
+        long changed,
+        StatusCounts left,
+        Optional<Long> command) {
+
+    enum Phase {
+        SELECTING,
+        /** The selection is complete, and nothing has been changed. A dry run waits here for its confirmation. */
+        SELECTED,
+        CHANGING,
+        FINISHED
+    }
+
+    /** @param next where the scan continues, or empty if it has finished */
+    Operation afterSelecting(StatusCounts selected, StatusCounts skipped, Optional<UUID> next) {
+        return new Operation(
+                id,
+                filter,
+                startedAt,
+                next.isPresent() ? Phase.SELECTING : Phase.SELECTED,
+                next,
+                nextArrival,
+                pending.plus(selected),
+                changed,
+                left.plus(skipped),
+                command);
+    }
+
+    Operation changingAs(long auditedCommand) {
+        return with(Phase.CHANGING, Optional.of(auditedCommand));
+    }
+
+    /** @param skipped those of the handled signals that were left unchanged */
+    Operation afterChanging(StatusCounts handled, StatusCounts skipped, long lastArrival) {
+        return new Operation(
+                id,
+                filter,
+                startedAt,
+                phase,
+                scanBefore,
+                lastArrival,
+                pending.minus(handled),
+                changed + handled.total() - skipped.total(),
+                left.plus(skipped),
+                command);
+    }
+
+    Operation finished() {
+        return with(Phase.FINISHED, command);
+    }
+
+    private Operation with(Phase newPhase, Optional<Long> newCommand) {
+        return new Operation(
+                id, filter, startedAt, newPhase, scanBefore, nextArrival, pending, changed, left, newCommand);
+    }
+}

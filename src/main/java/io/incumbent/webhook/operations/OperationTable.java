@@ -1,0 +1,157 @@
+package io.incumbent.webhook.operations;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.incumbent.platform.auth.Sha256;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.webhook.search.SignalState;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Stores the bulk operations of one kind, and the signals that they have selected, in the caller's transaction. */
+record OperationTable(Connection connection, String group, SignalChange change) {
+
+    /** How long a dry run can be confirmed. */
+    private static final Duration DRY_RUN_LIFETIME = Duration.ofHours(1);
+
+    /** How long any other operation can be continued. */
+    private static final Duration LIFETIME = Duration.ofHours(24);
+
+    private static final String FILE = "webhook/bulk_operations.sql";
+    private static final SqlStatement LOCK_BEGINNINGS = SqlStatement.load(FILE, "lock_beginnings");
+    private static final SqlStatement SELECT_BY_KEY = SqlStatement.load(FILE, "select_by_key");
+    private static final SqlStatement SELECT_UNFINISHED = SqlStatement.load(FILE, "select_unfinished");
+    private static final SqlStatement INSERT = SqlStatement.load(FILE, "insert");
+    private static final SqlStatement ADD_KEY = SqlStatement.load(FILE, "add_key");
+    private static final SqlStatement MAKE_RESUMABLE = SqlStatement.load(FILE, "make_resumable");
+    private static final SqlStatement LOCK = SqlStatement.load(FILE, "lock");
+    private static final SqlStatement SAVE = SqlStatement.load(FILE, "save");
+    private static final SqlStatement ADD_SIGNALS = SqlStatement.load(FILE, "add_signals");
+    private static final SqlStatement SELECT_NEWEST_SIGNALS = SqlStatement.load(FILE, "select_newest_signals");
+    private static final SqlStatement TAKE_SIGNALS =
+            SqlStatement.load(FILE, "take_signals").uncached();
+
+    /** Blocks the start of other operations until the transaction ends, and returns the time of the database. */
+    Instant lockBeginnings() throws SQLException {
+        return LOCK_BEGINNINGS.with("group_name", group).queryOne(connection, row -> Sql.instant(row, "at"));
+    }
+
+    Optional<Operation> lockByKey(Optional<String> idempotencyKey) throws SQLException {
+        return lockFirst(scoped(SELECT_BY_KEY).with("key", digest(idempotencyKey)));
+    }
+
+    Optional<Operation> lockUnfinished(Optional<String> name) throws SQLException {
+        return lockFirst(scoped(SELECT_UNFINISHED).with("name_digest", digest(name)));
+    }
+
+    /** Returns the operation, or empty if it has expired, or belongs to another group or kind. */
+    Optional<Operation> lock(UUID id) throws SQLException {
+        return scoped(LOCK).with("id", id).queryFirst(connection, OperationTable::read);
+    }
+
+    Operation insert(String filter, Instant startedAt) throws SQLException {
+        var id = UUID.randomUUID();
+        scoped(INSERT)
+                .with("id", id)
+                .with("filter", filter)
+                .with("started_at", startedAt)
+                .with("lifetime_ms", DRY_RUN_LIFETIME)
+                .execute(connection);
+        return lock(id).orElseThrow();
+    }
+
+    void addKey(Operation operation, Optional<String> idempotencyKey) throws SQLException {
+        if (idempotencyKey.isPresent()) {
+            ADD_KEY.with("id", operation.id())
+                    .with("key", digest(idempotencyKey))
+                    .execute(connection);
+        }
+    }
+
+    /** Extends the life of an operation that is no dry run, and lets {@link #lockUnfinished} find it. */
+    void makeResumable(Operation operation, Optional<String> name) throws SQLException {
+        MAKE_RESUMABLE
+                .with("id", operation.id())
+                .with("name_digest", digest(name))
+                .with("lifetime_ms", LIFETIME)
+                .execute(connection);
+    }
+
+    void save(Operation operation) throws SQLException {
+        SAVE.with("id", operation.id())
+                .with("phase", operation.phase().name())
+                .with("scan_before", operation.scanBefore())
+                .with("next_arrival", operation.nextArrival())
+                .with("pending", operation.pending().toJson().encode())
+                .with("changed", operation.changed())
+                .with("unchanged", operation.left().toJson().encode())
+                .with("command", operation.command())
+                .execute(connection);
+    }
+
+    void addSignals(Operation operation, List<SignalState> signals) throws SQLException {
+        ADD_SIGNALS
+                .with("id", operation.id())
+                .with(
+                        "arrivals",
+                        signals.stream().mapToLong(SignalState::arrival).toArray())
+                .with("signals", signals.stream().map(SignalState::signal).toArray(UUID[]::new))
+                .with(
+                        "attempts",
+                        signals.stream().mapToInt(SignalState::attempt).toArray())
+                .with("statuses", signals.stream().map(SignalState::status).toArray(String[]::new))
+                .execute(connection);
+    }
+
+    List<UUID> newestSignals(Operation operation, int limit) throws SQLException {
+        return SELECT_NEWEST_SIGNALS
+                .with("id", operation.id())
+                .with("limit", limit)
+                .query(connection, row -> row.getObject("signal", UUID.class));
+    }
+
+    /** Removes and returns the selected signals that arrived first. */
+    List<SignalState> takeSignals(Operation operation, int limit) throws SQLException {
+        return TAKE_SIGNALS
+                .with("id", operation.id())
+                .with("next_arrival", operation.nextArrival())
+                .with("limit", limit)
+                .query(connection, SignalState::fromRow);
+    }
+
+    private SqlStatement scoped(SqlStatement statement) {
+        return statement.with("group_name", group).with("action", change.action);
+    }
+
+    private Optional<Operation> lockFirst(SqlStatement query) throws SQLException {
+        var id = query.queryFirst(connection, row -> row.getObject("id", UUID.class));
+        return id.isPresent() ? lock(id.get()) : Optional.empty();
+    }
+
+    /** Only digests of names and keys are stored, so that they can have any length and content. */
+    private static Optional<String> digest(Optional<String> text) {
+        return text.map(value -> HexFormat.of().formatHex(Sha256.of(value.getBytes(UTF_8))));
+    }
+
+    private static Operation read(ResultSet row) throws SQLException {
+        return new Operation(
+                row.getObject("id", UUID.class),
+                row.getString("signal_filter"),
+                Sql.instant(row, "started_at"),
+                Operation.Phase.valueOf(row.getString("phase")),
+                Optional.ofNullable(row.getObject("scan_before", UUID.class)),
+                row.getLong("next_arrival"),
+                StatusCounts.parse(row.getString("pending")),
+                row.getLong("changed"),
+                StatusCounts.parse(row.getString("unchanged")),
+                Optional.ofNullable(row.getObject("command", Long.class)));
+    }
+}

@@ -1,0 +1,22 @@
+package io.incumbent.webhook.search;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.UUID;
+
+/**
+ * The state in which a signal was found. Every delivery changes the attempt number, even if the status ends up the same.
+ *
+ * @param status the stored status, which may have been introduced by a newer version
+ * @param arrival the position of the signal in the order of arrival
+ */
+public record SignalState(UUID signal, String status, int attempt, long arrival) {
+
+    public static SignalState fromRow(ResultSet row) throws SQLException {
+        return new SignalState(
+                row.getObject("signal", UUID.class),
+                row.getString("status"),
+                row.getInt("attempt"),
+                row.getLong("arrival"));
+    }
+}
