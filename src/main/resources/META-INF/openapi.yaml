@@ -358,7 +358,8 @@ paths:
                     job: null
                     jobs: null
                     problems: []
-                    deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: [], rejected: []}
+                    deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: [], rejected: [],
+                                 unauthenticated: []}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoViewer"}
@@ -579,6 +580,130 @@ paths:
          "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
          default: {description: Same as GET.}}
+  /queue/count:
+    get:
+      tags: [Queue]
+      summary: Count signals
+      description: >-
+        Counts the signals that match every filter. A long search returns a partial count, so repeat the request with
+        `cursor` set to `next` until that is null, and add up the results.
+      operationId: countSignals
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/IdFilter"}
+        - {$ref: "#/components/parameters/Status"}
+        - {$ref: "#/components/parameters/Source"}
+        - {$ref: "#/components/parameters/Key"}
+        - {$ref: "#/components/parameters/Error"}
+        - {$ref: "#/components/parameters/ExactError"}
+        - {$ref: "#/components/parameters/ReceivedAfter"}
+        - {$ref: "#/components/parameters/ReceivedBefore"}
+        - {$ref: "#/components/parameters/CompletedAfter"}
+        - {$ref: "#/components/parameters/CompletedBefore"}
+        - {$ref: "#/components/parameters/ChangedBefore"}
+        - {$ref: "#/components/parameters/AttemptedBefore"}
+        - {$ref: "#/components/parameters/Header"}
+        - {$ref: "#/components/parameters/Where"}
+        - {$ref: "#/components/parameters/SignalCursor"}
+      responses:
+        "200":
+          description: The number of matching signals.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SignalCount"}
+              examples: {one: {value: {count: 3, statuses: {DEAD: 3}, next: null}}}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Closed"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Queue]
+      summary: Count signals
+      description: Returns the same status and headers as GET, without a body.
+      operationId: countSignalsHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/IdFilter"}
+        - {$ref: "#/components/parameters/Status"}
+        - {$ref: "#/components/parameters/Source"}
+        - {$ref: "#/components/parameters/Key"}
+        - {$ref: "#/components/parameters/Error"}
+        - {$ref: "#/components/parameters/ExactError"}
+        - {$ref: "#/components/parameters/ReceivedAfter"}
+        - {$ref: "#/components/parameters/ReceivedBefore"}
+        - {$ref: "#/components/parameters/CompletedAfter"}
+        - {$ref: "#/components/parameters/CompletedBefore"}
+        - {$ref: "#/components/parameters/ChangedBefore"}
+        - {$ref: "#/components/parameters/AttemptedBefore"}
+        - {$ref: "#/components/parameters/Header"}
+        - {$ref: "#/components/parameters/Where"}
+        - {$ref: "#/components/parameters/SignalCursor"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
+  /runbooks:
+    get:
+      tags: [Operators]
+      summary: Read the runbooks
+      description: Returns the runbooks for this version as an HTML page. The anchor of a runbook is its lowercase name.
+      operationId: runbooks
+      responses:
+        "200":
+          description: The runbooks.
+          content:
+            text/html: {schema: {type: string}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Operators]
+      summary: Read the runbooks
+      description: Returns the same status and headers as GET, without a body.
+      operationId: runbooksHead
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, default: {description: Same as GET.}}
+  /access:
+    get:
+      tags: [Operators]
+      summary: Get the caller's role and permissions
+      description: >-
+        Returns the role of the caller's token, or `none`. The flags indicate whether the caller can list instances
+        (`maySee`), read signals (`mayRead`), retry signals (`mayRetry`) and run operator commands (`maySteer`).
+      operationId: access
+      responses:
+        "200":
+          description: The caller's role and permissions.
+          content:
+            application/json:
+              schema:
+                required: [role, maySee, mayRead, mayRetry, maySteer]
+                properties: {role: {type: string}, maySee: {type: boolean}, mayRead: {type: boolean}, mayRetry: {type: boolean}, maySteer: {type: boolean}}
+              examples: {one: {value: {role: viewer, maySee: true, mayRead: true, mayRetry: false, maySteer: false}}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Operators]
+      summary: Get the caller's role and permissions
+      description: Returns the same status and headers as GET, without a body.
+      operationId: accessHead
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
+         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         default: {description: Same as GET.}}
   /queue/traffic:
     get:
       tags: [Queue]
@@ -682,13 +807,25 @@ paths:
       summary: List signals
       description: >-
         Returns signals from the database, paginated and newest first. Even if new signals arrive while you are paging,
-        no signal is returned twice, and no signal that existed when you requested the first page is skipped.
+        no signal is returned twice, and no signal that existed when you requested the first page is skipped. A
+        signal must match every filter. A long search returns a short or empty page, so follow `next` until it is null.
       operationId: signals
       security: [{token: []}]
       parameters:
+        - {$ref: "#/components/parameters/IdFilter"}
         - {$ref: "#/components/parameters/Status"}
         - {$ref: "#/components/parameters/Source"}
         - {$ref: "#/components/parameters/Key"}
+        - {$ref: "#/components/parameters/Error"}
+        - {$ref: "#/components/parameters/ExactError"}
+        - {$ref: "#/components/parameters/ReceivedAfter"}
+        - {$ref: "#/components/parameters/ReceivedBefore"}
+        - {$ref: "#/components/parameters/CompletedAfter"}
+        - {$ref: "#/components/parameters/CompletedBefore"}
+        - {$ref: "#/components/parameters/ChangedBefore"}
+        - {$ref: "#/components/parameters/AttemptedBefore"}
+        - {$ref: "#/components/parameters/Header"}
+        - {$ref: "#/components/parameters/Where"}
         - {$ref: "#/components/parameters/SignalCursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
@@ -702,7 +839,8 @@ paths:
                   summary: A result that fits on one page
                   value:
                     signals:
-                      - {id: 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70, source: shop, key: order-17, orderingKey: customer-17, status: FAILED,
+                      - {id: 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70, source: shop, key: order-17, eventType: order.created,
+                         orderingKey: customer-17, status: FAILED,
                          receivedAt: "2026-01-02T03:04:05Z", receivedBy: web-0-1c9e04ab, receivedTerm: 7, dueAt: "2026-01-02T03:04:20Z",
                          attempt: 2, finishedAt: null, detail: "503: try again later"}
                     next: null
@@ -809,9 +947,20 @@ paths:
       operationId: signalsHead
       security: [{token: []}]
       parameters:
+        - {$ref: "#/components/parameters/IdFilter"}
         - {$ref: "#/components/parameters/Status"}
         - {$ref: "#/components/parameters/Source"}
         - {$ref: "#/components/parameters/Key"}
+        - {$ref: "#/components/parameters/Error"}
+        - {$ref: "#/components/parameters/ExactError"}
+        - {$ref: "#/components/parameters/ReceivedAfter"}
+        - {$ref: "#/components/parameters/ReceivedBefore"}
+        - {$ref: "#/components/parameters/CompletedAfter"}
+        - {$ref: "#/components/parameters/CompletedBefore"}
+        - {$ref: "#/components/parameters/ChangedBefore"}
+        - {$ref: "#/components/parameters/AttemptedBefore"}
+        - {$ref: "#/components/parameters/Header"}
+        - {$ref: "#/components/parameters/Where"}
         - {$ref: "#/components/parameters/SignalCursor"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
@@ -840,6 +989,7 @@ paths:
                     id: 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70
                     source: shop
                     key: order-17
+                    eventType: order.created
                     orderingKey: customer-17
                     status: FAILED
                     receivedAt: "2026-01-02T03:04:05Z"
@@ -1084,6 +1234,97 @@ paths:
         "500": {$ref: "#/components/responses/Unexpected"}
         "503": {$ref: "#/components/responses/NotRecorded"}
         default: {$ref: "#/components/responses/Other"}
+  "/signals/{id}/body":
+    get:
+      tags: [Queue]
+      summary: Download the body of a signal
+      description: Returns the body exactly as it was received, as an attachment.
+      operationId: signalBody
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/SignalId"}
+      responses:
+        "200":
+          description: The body.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Closed"}
+        "404": {$ref: "#/components/responses/NoSuchSignal"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Queue]
+      summary: Download the body of a signal
+      description: Returns the same status and headers as GET, without a body.
+      operationId: signalBodyHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/SignalId"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
+  /runbooks:
+    get:
+      tags: [Operators]
+      summary: Read the runbooks
+      description: Returns the runbooks for this version as an HTML page. The anchor of a runbook is its lowercase name.
+      operationId: runbooks
+      responses:
+        "200":
+          description: The runbooks.
+          content:
+            text/html: {schema: {type: string}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Operators]
+      summary: Read the runbooks
+      description: Returns the same status and headers as GET, without a body.
+      operationId: runbooksHead
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, default: {description: Same as GET.}}
+  /access:
+    get:
+      tags: [Operators]
+      summary: Get the caller's role and permissions
+      description: >-
+        Returns the role of the caller's token, or `none`. The flags indicate whether the caller can list instances
+        (`maySee`), read signals (`mayRead`), retry signals (`mayRetry`) and run operator commands (`maySteer`).
+      operationId: access
+      responses:
+        "200":
+          description: The caller's role and permissions.
+          content:
+            application/json:
+              schema:
+                required: [role, maySee, mayRead, mayRetry, maySteer]
+                properties: {role: {type: string}, maySee: {type: boolean}, mayRead: {type: boolean}, mayRetry: {type: boolean}, maySteer: {type: boolean}}
+              examples: {one: {value: {role: viewer, maySee: true, mayRead: true, mayRetry: false, maySteer: false}}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "405": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Operators]
+      summary: Get the caller's role and permissions
+      description: Returns the same status and headers as GET, without a body.
+      operationId: accessHead
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
+         "405": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
+         default: {description: Same as GET.}}
   "/signals/{id}/retry":
     post:
       tags: [Queue]
@@ -1094,6 +1335,12 @@ paths:
       operationId: retrySignal
       security: [{token: []}]
       parameters: [{$ref: "#/components/parameters/SignalId"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SignalCommand"}
+            examples: {one: {value: {reason: the target is fixed}}}
+        required: false
       responses:
         "200":
           description: The signal is queued for immediate retry.
@@ -1101,7 +1348,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/SignalStatus"}
               examples: {due: {value: {id: 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70, status: QUEUED}}}
-        "400": {$ref: "#/components/responses/Invalid"}
+        "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Closed"}
         "404": {$ref: "#/components/responses/NoSuchSignal"}
@@ -1109,7 +1356,7 @@ paths:
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
         "409":
-          description: The signal is already queued or is claimed. The response includes its status.
+          description: The signal is queued, claimed or deleted, or has another `status` or `attempt` than expected.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
@@ -1122,9 +1369,11 @@ paths:
       tags: [Queue]
       summary: Retry failed or dead-lettered signals in bulk
       description: >-
-        Retries up to 1,000 matching signals per request, oldest first. Repeat the request while `more` is true. Set
-        `attemptedBefore` to the time of the first request so that signals that fail again are not selected again.
+        Performs one step of a bulk retry, in the same way as `POST /queue/replay`. Repeat the request with `cursor` set
+        to `next` until `next` is null. A client that sends no cursor repeats it while `more` is true, and sets
+        `attemptedBefore` to the time of the first request, so that signals that fail again are not selected again.
       operationId: retrySignals
+      parameters: [{$ref: "#/components/parameters/BulkOperationKey"}]
       security: [{token: []}]
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/Retry"}, examples: {shop: {value: {status: DEAD, source: shop}}}}}
@@ -1133,13 +1382,22 @@ paths:
         "200":
           description: The number of signals that were queued for immediate retry.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Retried"}, examples: {some: {value: {retried: 17, more: true}}}}
+            application/json:
+              schema: {$ref: "#/components/schemas/Retried"}
+              examples:
+                some:
+                  value: {retried: 17, more: false,
+                          count: 17, total: 17, pending: {}, next: null, continuedFrom: null,
+                          left: [{status: PROCESSING, count: 1, reason: being delivered}]}
         "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Closed"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "409":
+          description: More signals match than `maxCount` allows, so nothing was changed.
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -1185,7 +1443,8 @@ paths:
       tags: [Operators]
       summary: Resume delivery
       description: >-
-        Ends the pause of one source. Without a source, it ends every pause.
+        Ends the pause of one source. Without a source, it ends the pause of all sources, and leaves the pauses of
+        single sources in place.
       operationId: resumeDelivery
       security: [{token: []}]
       requestBody:
@@ -1219,11 +1478,12 @@ paths:
   /queue/replay:
     post:
       tags: [Operators]
-      summary: Replay completed signals in bulk
+      summary: Replay signals in bulk
       description: >-
-        Queues one batch of the matching completed signals for another delivery. Repeat the request with `cursor` set to
-        `next` until `next` is null. A request without a cursor continues an unfinished replay of the last 24 hours that
-        had the same `name` and `source`. It keeps the original time range, and skips the signals already queued.
+        Records the matching signals, and then queues them for another delivery in their order of arrival. A signal
+        whose status or attempt has changed in between is left unchanged. Each request performs one step, so repeat it
+        with `cursor` set to `next` until `next` is null. A request without a cursor continues an unfinished replay of
+        the last 24 hours that had the same `name` and `source`, and handles only the rest of its selection.
       operationId: replaySignals
       parameters: [{$ref: "#/components/parameters/BulkOperationKey"}]
       security: [{token: []}]
@@ -1239,13 +1499,19 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Batch"}
-              examples: {one: {value: {count: 17, next: null, continuedFrom: null, total: 17}}}
+              examples:
+                one:
+                  value: {count: 17, total: 17, pending: {}, next: null, continuedFrom: null,
+                          left: [{status: PROCESSING, count: 1, reason: being delivered}]}
         "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoOperator"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "409":
+          description: More signals match than `maxCount` allows, so nothing was changed.
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -1257,8 +1523,8 @@ paths:
       tags: [Operators]
       summary: Delete signals in bulk
       description: >-
-        Erases one batch of the matching signals, and keeps their keys. Repeat the request with `cursor` set to `next`
-        until `next` is null.
+        Records the matching signals, and then erases those that have not changed since, keeping their keys. Each
+        request performs one step, so repeat it with `cursor` set to `next` until `next` is null.
       operationId: deleteSignals
       parameters: [{$ref: "#/components/parameters/BulkOperationKey"}]
       security: [{token: []}]
@@ -1274,7 +1540,10 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Batch"}
-              examples: {one: {value: {count: 17, next: null, continuedFrom: null, total: 17}}}
+              examples:
+                one:
+                  value: {count: 17, total: 17, pending: {}, next: null, continuedFrom: null,
+                          left: [{status: PROCESSING, count: 1, reason: being delivered}]}
         "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoOperator"}
@@ -1282,7 +1551,7 @@ paths:
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
         "409":
-          description: This batch would exceed `maxCount`, so it was not deleted.
+          description: More signals match than `maxCount` allows, so nothing was changed.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
@@ -1303,7 +1572,7 @@ paths:
       requestBody:
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/Reason"}
+            schema: {anyOf: [{$ref: "#/components/schemas/SignalCommand"}, {$ref: "#/components/schemas/Reason"}]}
             examples: {one: {value: {reason: crashes the target}}}
         required: false
       responses:
@@ -1321,7 +1590,7 @@ paths:
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
         "409":
-          description: The signal is being delivered.
+          description: The signal is being delivered, or has another `status` or `attempt` than expected.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
@@ -1804,7 +2073,8 @@ paths:
                           expectCron: null, overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
                     jobs: null
                     problems: []
-                    deliveries: {dead: 0, oldestWaitingSeconds: 0.0, failing: false, pauses: [], rejected: []}
+                    deliveries: {dead: 0, oldestWaitingSeconds: 0.0, failing: false, pauses: [], rejected: [],
+                                 unauthenticated: []}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoViewer"}
@@ -3042,11 +3312,32 @@ components:
     Retried:
       description: The result of a bulk retry.
       type: object
-      required: [retried, more]
+      required: [retried, more, count, total, pending, left, next, continuedFrom]
       properties:
         retried: {type: integer, format: int32, examples: [1000],
           description: The number of signals that were queued for immediate retry.}
-        more: {type: boolean, examples: [true], description: Whether more matching signals remain.}
+        more: {type: boolean, examples: [true],
+          description: Whether a client that sends no cursor should repeat its request.}
+        count: {type: integer, format: int32, examples: [1000],
+          description: "The number of signals that this step changed or, in a dry run, selected. It can be 0 even if
+            later steps are not empty."}
+        total: {type: integer, format: int64, examples: [3000],
+          description: "The number of signals that all steps so far have changed, even if a response was lost."}
+        pending: {$ref: "#/components/schemas/StatusCounts",
+          description: "The selected signals that have not been handled yet, by their status when they were selected."}
+        left: {type: array, items: {$ref: "#/components/schemas/UnchangedSignals"},
+          description: The matching signals that all steps so far have left unchanged.}
+        next: {type: [string, "null"], examples: [6f1c2a9e-3b7d-4c58-9a10-5e2f8d4b7c63],
+          description: The `cursor` for the next request. Null if the operation or the dry run has finished.}
+        continuedFrom: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
+          description: When the unfinished operation began that this first request continues. Null otherwise.}
+        changedBefore: {type: string, $ref: "#/components/schemas/Instant",
+          description: "In a dry run, the time from which new and changed signals are no longer selected."}
+        confirmation: {$ref: "#/components/schemas/BulkCursor",
+          description: "In the last step of a dry run. To change exactly the pending signals, send it as the `cursor`
+            within an hour, with the same filter and without `dryRun`."}
+        sample: {type: array, items: {$ref: "#/components/schemas/Signal"},
+          description: "In the last step of a dry run, the 10 newest pending signals."}
     Retry:
       description: A filter that selects the signals to retry.
       type: object
@@ -3071,6 +3362,26 @@ components:
         attemptedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: Select only signals whose last attempt started before this time.}
+        id: {type: [string, "null"], format: uuid, description: Select only the signal with this ID.}
+        key: {type: [string, "null"], minLength: 1, maxLength: 255, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals with exactly this deduplication key.}
+        completedAfter: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that were completed at or after this time.}
+        completedBefore: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that were completed before this time.}
+        changedBefore: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that got their status before this time.}
+        header: {$ref: "#/components/schemas/HeaderFilters"}
+        where: {$ref: "#/components/schemas/BodyFilters"}
+        maxCount: {type: [integer, "null"], format: int32, minimum: 0, maximum: 2147483647,
+          description: "If more signals are selected, the operation is rejected and changes nothing."}
+        dryRun: {type: [boolean, "null"], description: Select the signals without changing them.}
+        reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "A one-line reason, which is recorded with the command."}
+        name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "Identifies the operation, so that it can be continued. By default, its filter identifies a
+            retry, and a deletion is not continued."}
+        cursor: {anyOf: [{$ref: "#/components/schemas/BulkCursor"}, {type: "null"}]}
     PauseDelivery:
       description: The source to pause or resume.
       type: object
@@ -3098,7 +3409,7 @@ components:
     DeliveryHealth:
       description: The state of the group's deliveries.
       type: object
-      required: [dead, oldestWaitingSeconds, failing, pauses, rejected]
+      required: [dead, oldestWaitingSeconds, failing, pauses, rejected, unauthenticated]
       properties:
         dead: {type: integer, format: int32, examples: [0], description: "The number of dead letters, capped at 10,000."}
         oldestWaitingSeconds: {type: number, format: double, examples: [0.04],
@@ -3108,24 +3419,29 @@ components:
         pauses: {type: array, items: {$ref: "#/components/schemas/DeliveryPause"}, description: "The pauses, oldest first."}
         rejected: {type: array, items: {$ref: "#/components/schemas/RejectedWebhooks"},
           description: "Up to 20 entries whose last rejection was within 24 hours, newest first."}
+        unauthenticated: {type: array, items: {$ref: "#/components/schemas/RejectedWebhooks"},
+          description: "The requests that failed authentication, with the same limits. They affect no state."}
     RejectedWebhooks:
-      description: The webhooks of one source that were authenticated but not stored, for one reason.
+      description: The requests to one source that were not stored, for one reason.
       type: object
-      required: [source, reason, count, firstAt, lastAt]
+      required: [source, reason, description, count, firstAt, lastAt]
       properties:
         source: {type: string, examples: [shop], description: "The source, or `(invalid)` if its name was invalid."}
-        reason: {type: string, examples: [malformed], description: "The reason, as in the log and the metrics."}
+        reason: {type: string, examples: [malformed], description: A code for the reason.}
+        description: {type: string, examples: [Too many webhooks were in progress.],
+          description: An explanation of the reason for people.}
         count: {type: integer, format: int64, examples: [3], description: The number of webhooks on all instances.}
         firstAt: {type: string, $ref: "#/components/schemas/Instant", description: When the first one was rejected.}
         lastAt: {type: string, $ref: "#/components/schemas/Instant", description: When the last one was rejected.}
     Replay:
-      description: A filter that selects the completed signals to replay.
+      description: >-
+        A filter that selects the signals to replay. If it includes completed signals, it needs `receivedAfter`,
+        `completedAfter`, `id`, `key`, `header` or `where`, except in a dry run and in its confirmation.
       type: object
       additionalProperties: false
-      anyOf:
-        - required: [receivedAfter, receivedBefore]
-        - required: [completedAfter]
       properties:
+        status: {type: [string, "null"], enum: [COMPLETED, DEAD, FAILED, ANY, null], default: COMPLETED,
+          description: Select only signals with this status. `ANY` matches every status.}
         name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "Identifies the replay, so that it can be continued. By default, the filter identifies it."}
         source: {type: [string, "null"], minLength: 1, maxLength: 200, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
@@ -3146,17 +3462,34 @@ components:
         completedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: "Select only signals that were completed before this time."}
-        cursor: {type: [string, "null"], pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
-          description: The value of `next` in the previous response.}
+        cursor:
+          anyOf:
+            - {$ref: "#/components/schemas/BulkCursor"}
+            - {type: "null"}
+            - {type: string, pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$", deprecated: true,
+               description: "A cursor from version 0.1.0, which only instances of that version accept."}
         reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "A one-line reason, which is recorded with the command."}
+        id: {type: [string, "null"], format: uuid, description: Select only the signal with this ID.}
+        key: {type: [string, "null"], minLength: 1, maxLength: 255, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals with exactly this deduplication key.}
+        changedBefore: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that got their status before this time.}
+        attemptedBefore: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that were last attempted before this time.}
+        header: {$ref: "#/components/schemas/HeaderFilters"}
+        where: {$ref: "#/components/schemas/BodyFilters"}
+        maxCount: {type: [integer, "null"], format: int32, minimum: 0, maximum: 2147483647,
+          description: "If more signals are selected, the operation is rejected and changes nothing."}
+        dryRun: {type: [boolean, "null"], description: Select the signals without changing them.}
     Delete:
       description: A filter that selects the signals to delete.
       type: object
       additionalProperties: false
       required: [status]
       properties:
-        status: {type: string, enum: [QUEUED, FAILED, DEAD, COMPLETED], description: Select only signals with this status.}
+        status: {type: string, enum: [QUEUED, FAILED, DEAD, COMPLETED, ANY],
+          description: Select only signals with this status. `ANY` matches every status.}
         source: {type: [string, "null"], minLength: 1, maxLength: 200, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "Select only signals from this source. By default, all sources are included."}
         error: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
@@ -3171,29 +3504,110 @@ components:
           description: Select only signals that were stored before this time.}
         changedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
-          description: "Select only signals that got their status before this time. Use the value from the dry run."}
+          description: Select only signals that got their status before this time.}
         maxCount: {type: [integer, "null"], format: int32, minimum: 0, maximum: 2147483647,
-          description: The most signals that all batches together may delete. Use the count from the dry run.}
-        dryRun: {type: [boolean, "null"], description: Count the signals instead of deleting them.}
-        cursor: {type: [string, "null"], pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
-          description: The value of `next` in the previous response.}
+          description: "If more signals are selected, the operation is rejected and changes nothing."}
+        dryRun: {type: [boolean, "null"], description: Select the signals without changing them.}
+        cursor:
+          anyOf:
+            - {$ref: "#/components/schemas/BulkCursor"}
+            - {type: "null"}
+            - {type: string, pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$", deprecated: true,
+               description: "A cursor from version 0.1.0, which only instances of that version accept."}
         reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "A one-line reason, which is recorded with the command."}
+        id: {type: [string, "null"], format: uuid, description: Select only the signal with this ID.}
+        key: {type: [string, "null"], minLength: 1, maxLength: 255, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals with exactly this deduplication key.}
+        completedAfter: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that were completed at or after this time.}
+        completedBefore: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that were completed before this time.}
+        attemptedBefore: {$ref: "#/components/schemas/TimeFilter",
+          description: Select only signals that were last attempted before this time.}
+        header: {$ref: "#/components/schemas/HeaderFilters"}
+        where: {$ref: "#/components/schemas/BodyFilters"}
+        name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "Identifies the operation, so that it can be continued. By default, its filter identifies a
+            retry, and a deletion is not continued."}
     Batch:
-      description: The result of one batch of a bulk operation.
+      description: The result of one step of a bulk operation.
       type: object
-      required: [count, next, continuedFrom]
+      required: [count, total, pending, left, next, continuedFrom]
       properties:
         count: {type: integer, format: int32, examples: [1000],
-          description: The number of signals in this batch. It can be 0 even if later batches are not empty.}
-        next: {type: [string, "null"], examples: [42.019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70],
-          description: The `cursor` for the next request. Null if the operation has finished.}
+          description: "The number of signals that this step changed or, in a dry run, selected. It can be 0 even if
+            later steps are not empty."}
         total: {type: integer, format: int64, examples: [3000],
-          description: "The number of signals in all batches so far, even if a response was lost. Missing in a dry run."}
-        changedBefore: {type: string, $ref: "#/components/schemas/Instant",
-          description: "In a dry run, the filter to send with the following batches and with the deletion."}
+          description: "The number of signals that all steps so far have changed, even if a response was lost."}
+        pending: {$ref: "#/components/schemas/StatusCounts",
+          description: "The selected signals that have not been handled yet, by their status when they were selected."}
+        left: {type: array, items: {$ref: "#/components/schemas/UnchangedSignals"},
+          description: The matching signals that all steps so far have left unchanged.}
+        next: {type: [string, "null"], examples: [6f1c2a9e-3b7d-4c58-9a10-5e2f8d4b7c63],
+          description: The `cursor` for the next request. Null if the operation or the dry run has finished.}
         continuedFrom: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
-          description: When the unfinished replay began that this first request continues. Null otherwise.}
+          description: When the unfinished operation began that this first request continues. Null otherwise.}
+        changedBefore: {type: string, $ref: "#/components/schemas/Instant",
+          description: "In a dry run, the time from which new and changed signals are no longer selected."}
+        confirmation: {$ref: "#/components/schemas/BulkCursor",
+          description: "In the last step of a dry run. To change exactly the pending signals, send it as the `cursor`
+            within an hour, with the same filter and without `dryRun`."}
+        sample: {type: array, items: {$ref: "#/components/schemas/Signal"},
+          description: "In the last step of a dry run, the 10 newest pending signals."}
+    BulkCursor:
+      description: The value of `next` or `confirmation` in a response. Any instance accepts it.
+      type: string
+      pattern: "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}([.]last)?$"
+    UnchangedSignals:
+      description: The signals that a bulk operation left unchanged because of one status.
+      type: object
+      required: [status, count, reason]
+      properties:
+        status: {type: string, examples: [PROCESSING], description: The status that prevented the change.}
+        count: {type: integer, format: int64, examples: [1], description: The number of signals.}
+        reason: {type: string, examples: [being delivered], description: An explanation for people.}
+    StatusCounts:
+      description: Numbers of signals by status. A status without signals is omitted.
+      type: object
+      additionalProperties: {type: integer, format: int64}
+    SignalCount:
+      description: The number of matching signals between two cursors.
+      type: object
+      required: [count, statuses, next]
+      properties:
+        count: {type: integer, format: int64, examples: [3], description: The number of signals in all statuses.}
+        statuses: {$ref: "#/components/schemas/StatusCounts"}
+        next: {type: [string, "null"], description: The `cursor` for the next request. Null if the count is complete.}
+    SignalCommand:
+      description: The state in which a signal must be for a command to change it, and the reason for the command.
+      type: object
+      additionalProperties: false
+      properties:
+        status: {type: [string, "null"], enum: [QUEUED, PROCESSING, COMPLETED, FAILED, DEAD, DELETED, null],
+          description: Change the signal only if it has this status.}
+        attempt: {type: [integer, "null"], format: int32, minimum: 0, maximum: 2147483647,
+          description: Change the signal only if it has this attempt number.}
+        reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "A one-line reason, which is recorded with the command."}
+    TimeFilter:
+      description: A time with an offset. It is compared with the database clock.
+      type: [string, "null"]
+      format: date-time
+      pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$"
+    HeaderFilters:
+      description: >-
+        Stored headers that a signal must have, each as `name=value`. Names are case-insensitive, and values must match
+        exactly.
+      type: array
+      items: {type: string, maxLength: 1000, examples: [X-GitHub-Event=push]}
+    BodyFilters:
+      description: >-
+        Values that a JSON body must contain, each as `pointer=value`. In the JSON Pointer, `*` stands for any element
+        of an array. The value matches a string with exactly this text. If it is a JSON number, `true`, `false` or
+        `null`, it also matches that value, and numbers are compared numerically.
+      type: array
+      items: {type: string, maxLength: 1000, examples: [/data/object/customer=cus_007]}
     Signal:
       description: A signal (a stored webhook) and its processing status. Timestamps use the database clock.
       type: object
@@ -3204,6 +3618,8 @@ components:
         source: {type: string, examples: [default], description: The source name given in the webhook request.}
         key: {type: string, examples: [msg_2Lh9KRb0pzN4],
           description: The deduplication key. A later webhook with the same key and body is a duplicate.}
+        eventType: {type: [string, "null"], examples: [order.created],
+          description: "The provider's name for the type of event. Null or omitted if there is none."}
         orderingKey: {type: [string, "null"], examples: [customer-17],
           description: "The ordering key. Signals with the same source and ordering key are processed in order of
             arrival. Null if the signal can be processed concurrently with any other."}
@@ -3373,8 +3789,8 @@ components:
     Status:
       name: status
       in: query
-      description: Return only signals with this status.
-      schema: {type: string, enum: [QUEUED, PROCESSING, COMPLETED, FAILED, DEAD, DELETED]}
+      description: Return only signals with this status. `ANY` matches every status.
+      schema: {type: string, enum: [QUEUED, PROCESSING, COMPLETED, FAILED, DEAD, DELETED, ANY]}
     Source:
       name: source
       in: query
@@ -3385,6 +3801,61 @@ components:
       in: query
       description: Return only signals with exactly this deduplication key.
       schema: {type: string, minLength: 1, maxLength: 255, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$"}
+    IdFilter:
+      name: id
+      in: query
+      description: Return only the signal with this ID.
+      schema: {type: string, format: uuid}
+    Error:
+      name: error
+      in: query
+      description: Return only signals whose last attempt has a `detail` that contains this text.
+      schema: {type: string, minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$"}
+    ExactError:
+      name: exactError
+      in: query
+      description: Return only signals with exactly this `detail`. An empty string selects those without one.
+      schema: {type: string, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$"}
+    ReceivedAfter:
+      name: receivedAfter
+      in: query
+      description: Return only signals that were stored at or after this time.
+      schema: {type: string, format: date-time}
+    ReceivedBefore:
+      name: receivedBefore
+      in: query
+      description: Return only signals that were stored before this time.
+      schema: {type: string, format: date-time}
+    CompletedAfter:
+      name: completedAfter
+      in: query
+      description: Return only signals that were completed at or after this time.
+      schema: {type: string, format: date-time}
+    CompletedBefore:
+      name: completedBefore
+      in: query
+      description: Return only signals that were completed before this time.
+      schema: {type: string, format: date-time}
+    ChangedBefore:
+      name: changedBefore
+      in: query
+      description: Return only signals that got their status before this time.
+      schema: {type: string, format: date-time}
+    AttemptedBefore:
+      name: attemptedBefore
+      in: query
+      description: Return only signals that were last attempted before this time.
+      schema: {type: string, format: date-time}
+    Header:
+      name: header
+      in: query
+      description: Return only signals with this stored header. Can be repeated.
+      schema: {$ref: "#/components/schemas/HeaderFilters"}
+    Where:
+      name: where
+      in: query
+      description: Return only signals with this value in their body. Can be repeated.
+      schema: {$ref: "#/components/schemas/BodyFilters"}
     SignalCursor:
       name: cursor
       in: query
