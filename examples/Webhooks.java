@@ -11,17 +11,17 @@ import java.util.Set;
 public class Webhooks {
 
     // A real service should store this state in a database, in the same transaction as the work itself.
-    static final Set<String> processedKeys = new HashSet<>();
+    static final Set<String> processed = new HashSet<>();
     static long highestTerm;
 
-    static synchronized int receive(String key, long term, String body) {
+    static synchronized int receive(String delivery, long term, String body) {
         if (term < highestTerm) {
             return 412; // The request came from a former leader.
         }
         highestTerm = term;
-        if (!processedKeys.contains(key)) {
+        if (!processed.contains(delivery)) {
             System.out.println("received " + body + " (term " + term + ")");
-            processedKeys.add(key);
+            processed.add(delivery);
         }
         return 200;
     }
@@ -30,7 +30,9 @@ public class Webhooks {
         var headers = exchange.getRequestHeaders();
         var body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         long term = Long.parseLong(headers.getFirst("Incumbent-Term"));
-        exchange.sendResponseHeaders(receive(headers.getFirst("Idempotency-Key"), term, body), -1);
+        // A retry repeats both headers. A replay by an operator has a new number, so it is processed again.
+        var delivery = headers.getFirst("Idempotency-Key") + "/" + headers.getFirst("Incumbent-Replay");
+        exchange.sendResponseHeaders(receive(delivery, term, body), -1);
         exchange.close();
     }
 

@@ -13,21 +13,21 @@ import (
 
 // A real service should store this state in a database, in the same transaction as the work itself.
 var (
-	lock          sync.Mutex
-	processedKeys = map[string]bool{}
-	highestTerm   int64
+	lock        sync.Mutex
+	processed   = map[string]bool{}
+	highestTerm int64
 )
 
-func receive(key string, term int64, body string) int {
+func receive(delivery string, term int64, body string) int {
 	lock.Lock()
 	defer lock.Unlock()
 	if term < highestTerm {
 		return http.StatusPreconditionFailed // The request came from a former leader.
 	}
 	highestTerm = term
-	if !processedKeys[key] {
+	if !processed[delivery] {
 		fmt.Printf("received %s (term %d)\n", body, term)
-		processedKeys[key] = true
+		processed[delivery] = true
 	}
 	return http.StatusOK
 }
@@ -39,7 +39,9 @@ func handle(response http.ResponseWriter, request *http.Request) {
 		response.WriteHeader(http.StatusBadRequest)
 		return
 	}
-	response.WriteHeader(receive(request.Header.Get("Idempotency-Key"), term, string(body)))
+	// A retry repeats both headers. A replay by an operator has a new number, so it is processed again.
+	delivery := request.Header.Get("Idempotency-Key") + "/" + request.Header.Get("Incumbent-Replay")
+	response.WriteHeader(receive(delivery, term, string(body)))
 }
 
 func main() {

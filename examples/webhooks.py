@@ -4,25 +4,27 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 # A real service should store this state in a database, in the same transaction as the work itself.
-processed_keys = set()
+processed = set()
 highest_term = 0
 lock = threading.Lock()
 
-def receive(key, term, body):
+def receive(delivery, term, body):
     global highest_term
     with lock:
         if term < highest_term:
             return 412  # The request came from a former leader.
         highest_term = term
-        if key not in processed_keys:
+        if delivery not in processed:
             print(f"received {body} (term {term})", flush=True)
-            processed_keys.add(key)
+            processed.add(delivery)
         return 200
 
 class WebhookHandler(BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        self.respond(receive(self.headers["Idempotency-Key"], int(self.headers["Incumbent-Term"]), body))
+        # A retry repeats both headers. A replay by an operator has a new number, so it is processed again.
+        delivery = (self.headers["Idempotency-Key"], self.headers["Incumbent-Replay"])
+        self.respond(receive(delivery, int(self.headers["Incumbent-Term"]), body))
 
     def do_GET(self):  # The health check endpoint for incumbent.application.health-url.
         self.respond(200)

@@ -53,6 +53,7 @@ class DeliveryHandler(BaseHTTPRequestHandler):
     def process(self, body: bytes) -> Response:
         try:
             delivery = Delivery(
+                # Incumbent-Replay is deliberately ignored, so that a replayed alert never places a second order.
                 key=UUID(self.headers.get("Idempotency-Key", "")),
                 group=self.headers.get("Incumbent-Group", ""),
                 term=int(self.headers.get("Incumbent-Term", "")),

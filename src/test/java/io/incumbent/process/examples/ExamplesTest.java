@@ -17,6 +17,7 @@ import io.incumbent.stores.Program;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,8 +148,7 @@ class ExamplesTest {
 
     @ParameterizedTest
     @EnumSource
-    void webhooksExampleReceivesDeliveries(Language language) throws IOException {
-
+    void webhooksExampleProcessesDeliveriesAndReplays(Language language) throws IOException {
         var output = run(language, "Webhooks", targetPort);
         // A delivery that failed during the example's startup would be retried only after a long backoff.
         await("the example is listening")
@@ -160,6 +160,18 @@ class ExamplesTest {
 
         LogTail.awaitMatch(output, 100, "(?m)^received .*" + language + ".* \\(term \\d+\\)$");
         awaitCompleted(pushCluster, signal);
+
+        given(at(pushCluster.awaitLeader().httpPort()))
+                .contentType("application/json")
+                .body("{}")
+                .post("/signals/" + signal + "/retry")
+                .then()
+                .statusCode(200);
+
+        awaitCompleted(pushCluster, signal);
+        assertThat(Files.readAllLines(output))
+                .filteredOn(line -> line.matches("received .*" + language + ".*"))
+                .hasSize(2);
     }
 
     @ParameterizedTest
