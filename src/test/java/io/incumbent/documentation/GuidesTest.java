@@ -171,6 +171,40 @@ class GuidesTest {
         await().untilAsserted(() -> assertThat(hosts.output(signals, other(leader)))
                 .as("%s", largeResponse)
                 .containsPattern("COMPLETED .* large "));
+
+        replayEvent(other(leader));
+        rotateSecret();
+    }
+
+    private void replayEvent(String leader) {
+        awaitOutput("--where", leader);
+        awaitOutput("--dry-run", leader);
+        var result = hosts.output(guide.next("--reason"), leader);
+        guide.awaitOutput(() -> result);
+        var timesProcessed = "journalctl -u shop | grep -c 'received .*event-2'";
+        await().untilAsserted(
+                        () -> assertThat(hosts.output(timesProcessed, leader)).isEqualToIgnoringWhitespace("2"));
+    }
+
+    private void rotateSecret() {
+        hosts.run("cp /usr/local/bin/send-event /usr/local/bin/send-with-old-secret", MONITOR);
+        // GuideHosts replaces a placeholder only if it is the whole value.
+        restartInTurn(guide.next("GITHUB_SECRETS").replace("WEBHOOK_SECRET,", "webhook-secret,"));
+        assertThat(hosts.output("send-with-old-secret during", MONITOR)).contains("accepted");
+        assertThat(hosts.output(guide.next("send-event event-3"), MONITOR)).contains("accepted");
+
+        restartInTurn(guide.next("GITHUB_SECRET='NEW_SECRET'"));
+        assertThat(hosts.output("send-event event-4", MONITOR)).contains("accepted");
+        assertThat(hosts.output("send-with-old-secret after", MONITOR)).contains("\"status\":401");
+        await().untilAsserted(() -> assertThat(hosts.output("incumbent status", "host-1"))
+                .contains("Failed authentication", "does not match"));
+    }
+
+    private void restartInTurn(String block) {
+        for (var host : REPLICAS) {
+            hosts.run(block, host);
+            await().until(() -> hosts.output("incumbent status", host).contains("1 standby is available"));
+        }
     }
 
     /** Runs the first two steps, which all of these guides share. */
