@@ -6,9 +6,8 @@ export type * from "./responses";
 const BASE_PATH = location.pathname.replace(/\/?$/, "/");
 const TOKEN_KEY = "incumbent-token";
 export const GET_TIMEOUT_MILLIS = 6_000;
-const POST_TIMEOUT_MILLIS = 35_000;
+const LONG_TIMEOUT_MILLIS = 35_000;
 const STALE_GRACE_MILLIS = 2_500;
-const MAX_SAFE_DIGITS = 15;
 
 /** The cause of a failed request. */
 export type Failure = "no_response" | "database" | "not_found" | "unauthenticated" | "other";
@@ -32,12 +31,6 @@ export function refreshOnLeadershipEvents() {
   new EventSource(`${BASE_PATH}leadership/events`).onmessage = refresh;
 }
 
-/** A JSON reviver that keeps the source text of long numbers, which would otherwise lose precision. */
-const preserveLongNumbers = (_key: string, value: unknown, context?: {source?: string}) =>
-  typeof value === "number" && (context?.source?.length ?? 0) > MAX_SAFE_DIGITS
-    ? Reflect.get(JSON, "rawJSON")(context?.source)
-    : value;
-
 function classifyFailure(status: number, problemType?: string): Failure {
   if (problemType?.endsWith("/ledger-unavailable")) return "database";
   if (status === 401) return "unauthenticated";
@@ -45,30 +38,43 @@ function classifyFailure(status: number, problemType?: string): Failure {
   return problemType && status === 404 ? "not_found" : "other";
 }
 
+const authorization = (token: string) => token && {Authorization: `Bearer ${token}`};
+
+const noResponse = (caution = "") => new Error(`This instance is not responding.${caution}`, {cause: "no_response"});
+
+const unexpectedResponse = (status: number, problem?: {type?: string; detail?: string}, caution = "") =>
+  new Error(
+    problem?.detail ?? `Unexpected response (HTTP ${status}). It did not come from an Incumbent instance.${caution}`,
+    {cause: classifyFailure(status, problem?.type)},
+  );
+
 /** Sends a GET request, or a POST request if there is a body. Errors have a message that can be shown to the user. */
 export async function request<T>(path: string, body?: object, token = getToken()): Promise<T> {
   const caution = body && !("dryRun" in body) ? " The request may still have taken effect." : "";
   const response = await fetch(BASE_PATH + path, {
-    headers: {
-      Accept: "application/json",
-      "Content-Type": "application/json",
-      ...(token && {Authorization: `Bearer ${token}`}),
-    },
-    signal: AbortSignal.timeout(body ? POST_TIMEOUT_MILLIS : GET_TIMEOUT_MILLIS),
+    headers: {Accept: "application/json", "Content-Type": "application/json", ...authorization(token)},
+    signal: AbortSignal.timeout(body ? LONG_TIMEOUT_MILLIS : GET_TIMEOUT_MILLIS),
     ...(body && {method: "POST", body: JSON.stringify(body)}),
-  }).catch(() => Promise.reject(new Error(`This instance is not responding.${caution}`, {cause: "no_response"})));
-  const json = await response
-    .text()
-    .then(text => JSON.parse(text, path.startsWith("signals/") ? preserveLongNumbers : undefined))
-    .catch(() => undefined);
-  if (!response.ok || !json)
-    throw new Error(
-      json?.detail ??
-        `Unexpected response (HTTP ${response.status}). It did not come from an Incumbent instance.${caution}`,
-      {cause: classifyFailure(response.status, json?.type)},
-    );
+  }).catch(() => Promise.reject(noResponse(caution)));
+  const json = await response.json().catch(() => undefined);
+  if (!response.ok || !json) throw unexpectedResponse(response.status, json, caution);
   return json;
 }
+
+/** Like `request`, but returns the response body without decoding it. */
+export async function requestBytes(path: string): Promise<ArrayBuffer> {
+  const fail = () => Promise.reject(noResponse());
+  const response = await fetch(BASE_PATH + path, {
+    headers: {...authorization(getToken())},
+    signal: AbortSignal.timeout(LONG_TIMEOUT_MILLIS),
+  }).catch(fail);
+  if (!response.ok) throw unexpectedResponse(response.status, await response.json().catch(() => undefined));
+  return response.arrayBuffer().catch(fail);
+}
+
+/** Returns the message of a failed request, for a section that loads its own data. */
+export const describeFailure = ({cause, message}: Error) =>
+  OUTAGES.includes(cause as Failure) ? UNAVAILABLE : message;
 
 export interface Polled<T> {
   /** The last successful response. */
@@ -100,7 +106,7 @@ export function usePolled<T>(path: string | false, intervalMillis: number): Poll
         const requestedAt = Date.now();
         const result = await request<T>(path).then(
           value => ({value, requestedAt, error: undefined, failure: undefined}),
-          ({cause, message}) => ({error: OUTAGES.includes(cause) ? UNAVAILABLE : message, failure: cause}),
+          error => ({error: describeFailure(error), failure: error.cause}),
         );
         if (!canceled)
           setState(previous => ({...(previous.path === path ? previous : {requestedAt: 0}), ...result, path}));

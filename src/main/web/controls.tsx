@@ -15,15 +15,12 @@ export interface Action {
   run: (input: string, checked: boolean, choice: string) => Promise<unknown>;
 }
 
-/** An action whose consequences must be looked up before the user can confirm it. */
-export interface PendingAction extends Omit<Action, "run"> {
-  prepare: () => Promise<Action>;
-}
+export const REASON_LABEL = "Reason (optional, recorded with the command)";
 
 export const operatorCommand = (title: string, description: string, path: string, body = {}): Action => ({
   title,
   description,
-  field: {label: "Reason (optional, recorded with the command)", type: "text"},
+  field: {label: REASON_LABEL, type: "text"},
   run: reason => request(path, {...body, ...(reason && {reason})}),
 });
 
@@ -39,7 +36,7 @@ export const ActionButton = ({
   primary,
   children,
 }: {
-  action: Action | PendingAction;
+  action: Action;
   primary?: boolean;
   children: ComponentChildren;
 }) => (
@@ -54,7 +51,7 @@ export const ActionButton = ({
 );
 
 interface DialogState {
-  action?: Action | PendingAction;
+  action?: Action;
   busy?: boolean;
   error?: string;
   warning?: string;
@@ -66,14 +63,6 @@ export function ConfirmDialog() {
   const [{action, busy, error, warning}, setState] = useState<DialogState>({});
   useEffect(() => addEventListener("action", event => setState({action: (event as CustomEvent).detail})), []);
   useEffect(() => dialog.current?.showModal(), [action]);
-  useEffect(() => {
-    if (!action || !("prepare" in action)) return;
-    // By the time of the response, the dialog may be closed or may show another action.
-    action.prepare().then(
-      prepared => setState(state => (state.action === action ? {action: prepared} : state)),
-      failure => setState(state => (state.action === action ? {action, error: failure.message} : state)),
-    );
-  }, [action]);
   const close = () => dialog.current?.close();
   const showResult = (result: unknown) => {
     const fields = (result ?? {}) as {warning?: unknown; notice?: unknown};
@@ -87,7 +76,6 @@ export function ConfirmDialog() {
         <form
           onSubmit={event => {
             event.preventDefault();
-            if (!("run" in action)) return;
             setState({action, busy: true});
             const form = new FormData(event.currentTarget);
             action
@@ -138,7 +126,7 @@ export function ConfirmDialog() {
           )}
           <p class="row">
             {!warning && (
-              <button type="submit" class="primary" disabled={busy || !("run" in action)}>
+              <button type="submit" class="primary" disabled={busy}>
                 {busy ? "Please wait…" : action.title}
               </button>
             )}

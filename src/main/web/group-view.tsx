@@ -26,7 +26,7 @@ export function GroupView({group, maySteer}: {group: string; maySteer: boolean})
     <>
       <StatusPanel summary={status} status={status} canManage={false} now={now} />
       <Failures failures={status.work?.failures} />
-      <Rejections entries={status.deliveries?.rejected} />
+      <Rejections deliveries={status.deliveries} />
       <Jobs path={!!status.jobs && `${path}/jobs`} canManage={maySteer} />
       <Runs path={`${path}/runs`} expected={!!(status.jobs || status.runs?.length)} />
       <Timeline path={`${path}/leadership/history`} now={now} latestOutage={status.outage} />

@@ -104,7 +104,7 @@ function Dashboard({leadership, access, ticks}: {leadership: Polled<Leadership>;
           now={now}
         />
         <Failures failures={status?.work?.failures} />
-        <Rejections entries={status?.deliveries?.rejected} />
+        <Rejections deliveries={status?.deliveries} />
         <Jobs path={!!status?.jobs && "jobs"} canManage={canManage} />
         {access?.maySee && <Runs path="runs" expected={!!(status?.jobs || status?.runs?.length)} />}
         <Timeline path="leadership/history" now={now} latestOutage={status?.outage} />
@@ -116,7 +116,7 @@ function Dashboard({leadership, access, ticks}: {leadership: Polled<Leadership>;
         {access?.mayRead ? (
           <Signals
             queue={queue ?? undefined}
-            pauses={status?.deliveries?.pauses ?? []}
+            pauses={status?.deliveries?.pauses}
             now={now}
             mayRetry={access.mayRetry && databaseAvailable}
             canManage={canManage}

@@ -36,7 +36,7 @@ export interface GroupStatus {
   /** Missing if the response comes from a release that does not record runs. */
   runs?: JobRun[] | null;
   /** Missing if the response comes from a release that cannot pause delivery. */
-  deliveries?: {pauses: DeliveryPause[]; rejected?: RejectedWebhooks[]} | null;
+  deliveries?: Deliveries | null;
   /** Missing if the response comes from a release that does not report the work. */
   work?: Work | null;
   /** Like `job`, missing if the response comes from a release that does not monitor jobs. */
@@ -130,6 +130,12 @@ export interface WorkFailure {
   exitCode: number | null;
 }
 
+export interface Deliveries {
+  pauses: DeliveryPause[];
+  rejected?: RejectedWebhooks[];
+  unauthenticated?: RejectedWebhooks[];
+}
+
 export interface DeliveryPause {
   /** Null if all sources are paused. */
   source: string | null;
@@ -181,6 +187,7 @@ export interface Signal {
   id: string;
   source: string;
   key: string;
+  eventType?: string | null;
   status: string;
   receivedAt: string;
   dueAt: string | null;
@@ -191,9 +198,31 @@ export interface Signal {
 export interface SignalDetails extends Signal {
   contentType?: string;
   headers?: Record<string, string>;
-  body: unknown;
-  bodyBase64?: string;
   attempts: {attempt: number; from: string; outcome: string; detail: string | null}[];
+}
+
+export interface SignalPage {
+  signals: Signal[];
+  next: string | null;
+}
+
+export interface SignalCount {
+  count: number;
+  next: string | null;
+}
+
+/** One step of a bulk operation or of its dry run. */
+export interface Batch {
+  /** The number of signals that the operation has changed so far. */
+  total: number;
+  /** The number of selected signals that have not been handled yet, by status. */
+  pending: Record<string, number>;
+  left: {status: string; count: number; reason: string}[];
+  next: string | null;
+  continuedFrom: string | null;
+  /** Like `sample`, present only in the last step of a dry run. */
+  confirmation?: string;
+  sample?: Signal[];
 }
 
 export interface Snapshot {
@@ -207,6 +236,8 @@ export interface Queue {
   held: number;
   dead: number;
   oldestDueSeconds: number;
+  /** Missing in the leader's snapshot. */
+  sources?: string[] | null;
 }
 
 export interface TrafficBucket {
@@ -230,6 +261,8 @@ export interface Access {
 export interface RejectedWebhooks {
   source: string;
   reason: string;
+  /** Missing if the response comes from a release that reports only the reason. */
+  description?: string;
   count: number;
   firstAt: string;
   lastAt: string;

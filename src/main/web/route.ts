@@ -29,3 +29,21 @@ export function useRoute() {
   };
   return {...route, setFilter};
 }
+
+/** Returns the parameters in the URL fragment, and renders again when they change. */
+export function useFragment() {
+  const [hash, setHash] = useState(location.hash);
+  useLayoutEffect(() => {
+    const update = () => setHash(location.hash);
+    addEventListener("hashchange", update);
+    return () => removeEventListener("hashchange", update);
+  }, []);
+  return new URLSearchParams(hash.slice(1));
+}
+
+/** Adds a history entry. Unlike an assignment to `location.hash`, an empty fragment does not scroll to the top. */
+export function navigate(fragment: string) {
+  if (fragment === (location.hash || "#")) return;
+  history.pushState(null, "", fragment);
+  dispatchEvent(new Event("hashchange"));
+}

@@ -1,12 +1,10 @@
 import {RESULT_STYLES} from "./results";
+import {MAX_TIME} from "./text";
 
 /** The values of the form fields. The times are in the browser's time zone. */
 export type RunFilter = Record<"job" | "result" | "from" | "to", string>;
 
 export const NO_FILTER: RunFilter = {job: "", result: "", from: "", to: ""};
-
-/** Without a maximum, browsers accept years with six digits. */
-const MAX_TIME = "9999-12-30T00:00";
 
 /** Returns the query parameters of the filters that are set. */
 export const toParameters = ({job, result, from, to}: RunFilter) =>

@@ -2,6 +2,7 @@
 import type {ComponentChildren} from "preact";
 import {type GroupStatus, type Job, type Leadership, type Queue, runbookUrl, type StoreStatus} from "./api";
 import {ActionButton, handoverCommand, operatorCommand} from "./controls";
+import {hasRecentRejections} from "./rejections";
 import {describeJobs, describeState, UNKNOWN_STYLE} from "./states";
 import {displayName, formatDuration, formatElapsed, formatSeconds, formatTime} from "./text";
 
@@ -166,11 +167,12 @@ function JobFields({job, now}: {job: Job; now: number}) {
   );
 }
 
-function describeQueue(queue: Queue): [tone: string, text: string] {
+function describeQueue(queue: Queue, hasRejections: boolean): [tone: string, text: string] {
   if (queue.dead > 0) return ["bad", `${queue.dead} dead-lettered`];
   if (queue.oldestDueSeconds > QUEUE_DELAY_WARNING_SECONDS)
     return ["warn", `Delayed by ${formatSeconds(queue.oldestDueSeconds * 1000)}`];
-  return queue.failed ? ["warn", `${queue.failed} awaiting retry`] : ["good", "No failures"];
+  if (queue.failed) return ["warn", `${queue.failed} awaiting retry`];
+  return hasRejections ? ["warn", "Some rejected in the last hour"] : ["good", "No failures"];
 }
 
 interface DetailsProps {
@@ -184,7 +186,7 @@ interface DetailsProps {
 function Details({status, leadership, queue, now}: DetailsProps) {
   const {leader, outage, work, job, jobs, rideThrough} = status ?? {};
   const crontab = jobs && describeJobs(jobs);
-  const [queueTone, queueText] = queue ? describeQueue(queue) : [];
+  const [queueTone, queueText] = queue ? describeQueue(queue, hasRecentRejections(status?.deliveries, now)) : [];
   return (
     <dl>
       {leader && (

@@ -1,10 +1,12 @@
 import {area, curveMonotoneX} from "d3-shape";
-import {type Signal, type TrafficBucket, usePolled} from "./api";
+import {type SignalPage, type TrafficBucket, usePolled} from "./api";
 import {formatSeconds, formatNumber} from "./text";
 import {Axis, percentScale} from "./timeline";
 
 /** The server counts at most this many of the most recent signals. */
 const MAX_COUNTED_SIGNALS = 50_000;
+/** Failed signals reveal the sources that have had no traffic in the last hour. */
+const MAX_FAILED_SIGNALS = 500;
 const MINUTE_MILLIS = 60_000;
 
 const sum = (buckets: TrafficBucket[], field: "received" | "completed" | "open") =>
@@ -30,7 +32,9 @@ function TargetHealth({buckets, hasFailures, now}: {buckets: TrafficBucket[]; ha
   );
 }
 
-export function Traffic({failed, now}: {failed: Signal[]; now: number}) {
+export function Traffic({now}: {now: number}) {
+  const failed =
+    usePolled<SignalPage>(`signals?status=FAILED&limit=${MAX_FAILED_SIGNALS}`, 15_000).value?.signals ?? [];
   const {value: buckets = [], error} = usePolled<TrafficBucket[]>("queue/traffic", 15_000);
   const bucketsByMinute = Map.groupBy(buckets, bucket => Date.parse(bucket.minute));
   const received = sum(buckets, "received");

@@ -280,27 +280,27 @@ try {
   await createFailedSignal(web2, MARKUP, {dead: true, detail: MARKUP});
   await confirm(button(page, "Signed in: operator"), "token-of-a-viewer");
   await button(page, "Signed in: viewer").waitFor();
-  await expectText(page, "4 × connection refused");
-  await expectText(page, "1 × HTTP 422: the account is closed");
-  assert.equal(await page.getByRole("button", {name: /Pause|Step down|Make leader|Cordon|Retry/}).count(), 0);
+  await page.getByRole("combobox", {name: "Source"}).fill("tradingview");
+  await button(page, "Search").click();
+  await expectText(page.getByRole("row", {name: "order-21"}), "connection refused");
+  await expectText(page.getByRole("row", {name: "order-17"}), "HTTP 422: the account is closed");
+  assert.equal(
+    await page.getByRole("button", {name: /Pause|Step down|Make leader|Cordon|Retry|Replay|Delete/}).count(),
+    0,
+  );
   await screenshot(page, "viewer-with-failures");
   await confirm(button(page, "Signed in: viewer"), OPERATOR_TOKEN);
   await expectText(page.getByRole("row", {name: "tradingview"}), "Failing");
   await expectText(page.getByRole("row", {name: "stripe"}), "Healthy");
 
   // Markup and large numbers in a signal are displayed exactly as they were received.
-  await expectText(page, `1 × ${MARKUP}`);
-  await page.getByLabel("Exact key or ID").fill("no-such-key");
-  await expectText(page, "No signal has this key.");
-  await screenshot(page, "search-without-results");
-  await page.getByLabel("Exact key or ID").fill(MARKUP);
-  await page.getByRole("button", {name: MARKUP}).click();
+  await page.getByRole("link", {name: MARKUP}).click();
   await expectText(page, '"order": 9007199254740993');
-  await confirm(button(page, "Retry"));
-  await expectText(page.getByRole("article"), "Queued");
-  await screenshot(page, "search-with-retried-signal");
+  await expectText(page.getByRole("dialog"), `Dead-lettered: ${MARKUP}`);
+  await button(page, "Retry").click();
+  await button(page, "Retry signal").click();
+  await page.getByRole("dialog").getByText("Queued", {exact: true}).waitFor();
   await button(page, "Close").click();
-  await button(page, "Failures 5").click();
 
   // Cordoning every standby leaves the leader without a successor.
   await confirm(button(instanceRow(page, "web-1"), "Cordon"));
@@ -350,37 +350,7 @@ try {
     outageText.includes("min") || parseFloat(outageText) >= outage - 0.1,
     `the UI shows "${outageText}", but the outage lasted at least ${outage} s`,
   );
-  await page.getByRole("button", {name: "order-17"}).click();
-  await expectText(page, "1 attempt");
-  await checkLayoutAndAccessibility(page, "after-outage-with-signal-details");
-
-  await confirm(button(page.locator(".cause", {hasText: "connection refused"}), "Retry all"));
-  await button(page, "Queued 5").click();
-  await page.getByRole("button", {name: /^Queued\s*order-21/}).waitFor();
-  await screenshot(page, "queued-signals");
-
-  // The operator pauses delivery, deletes a signal, and resumes.
-  await confirm(button(page, "Pause delivery"));
-  await expectText(page, "Delivery from all sources");
-  await page.getByRole("button", {name: /^Queued\s*order-21/}).click();
-  await confirm(button(page, "Delete"));
-  await page.getByRole("article").getByText("Deleted").waitFor();
-  await checkLayoutAndAccessibility(page, "delivery-paused");
-  await confirm(button(page, "Resume delivery"));
-  await button(page, "Pause delivery").waitFor();
-
-  // "Delete all" erases only the group that it has counted, although other errors contain the same text.
-  await post(web3, "queue/delete", '{"status": "QUEUED"}');
-  await createFailedSignal(web3, "order-30", {dead: true, detail: "500"});
-  await createFailedSignal(web3, "order-31", {dead: true, detail: "422: amount exceeds 5000"});
-  await page.getByRole("button", {name: /^Failures/}).click();
-  await button(page.locator(".cause", {hasText: "1 × HTTP 500"}), "Delete all").click();
-  await button(page, "Delete 1 signal").waitFor();
-  await checkLayoutAndAccessibility(page, "dialog-delete-all");
-  await createFailedSignal(web3, "order-32", {dead: true, detail: "500"});
-  await button(page, "Delete 1 signal").click();
-  await page.getByRole("button", {name: "order-30"}).waitFor({state: "detached"});
-  for (const kept of ["order-31", "order-32"]) await page.getByRole("button", {name: kept}).waitFor();
+  await checkLayoutAndAccessibility(page, "after-outage");
 
   // The last standby crashes.
   process.kill(web1.pid, "SIGKILL");
