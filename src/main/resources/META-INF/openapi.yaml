@@ -3466,8 +3466,6 @@ components:
           anyOf:
             - {$ref: "#/components/schemas/BulkCursor"}
             - {type: "null"}
-            - {type: string, pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$", deprecated: true,
-               description: "A cursor from version 0.1.0, which only instances of that version accept."}
         reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "A one-line reason, which is recorded with the command."}
         id: {type: [string, "null"], format: uuid, description: Select only the signal with this ID.}
@@ -3512,8 +3510,6 @@ components:
           anyOf:
             - {$ref: "#/components/schemas/BulkCursor"}
             - {type: "null"}
-            - {type: string, pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$", deprecated: true,
-               description: "A cursor from version 0.1.0, which only instances of that version accept."}
         reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "A one-line reason, which is recorded with the command."}
         id: {type: [string, "null"], format: uuid, description: Select only the signal with this ID.}

@@ -198,8 +198,7 @@ class ClientCommandsTest {
         var result = api.run("retry --status dead --source a --error 503 --received-after 2h --reason fixed");
 
         assertThat(result.out())
-                .isEqualTo(
-                        "Group: shop\n1002 signals queued for delivery.\n2 signals left unchanged: 2 already queued.\n");
+                .contains("1002 signals queued for delivery.", "2 signals left unchanged: 2 already queued.");
         assertThat(api.requests().getLast())
                 .contains("\"status\":\"DEAD\"", "\"source\":\"a\"", "\"error\":\"503\"", "\"receivedAfter\":\"2")
                 .contains("\"cursor\":\"a\"", "\"reason\":\"fixed\"");

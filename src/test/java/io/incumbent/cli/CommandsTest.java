@@ -163,7 +163,7 @@ class CommandsTest {
         "history --from 2026,a timestamp",
         "retry,or --status",
         "retry --source a,or --status",
-        "retry 1 --status dead,--status cannot be combined with a signal ID",
+        "signals --header push,a header name and a value",
         "status -o yaml,text or json",
         "migrate now,'incumbent migrate --help'",
         "check --quiet,--quiet",

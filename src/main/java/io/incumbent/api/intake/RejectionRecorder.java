@@ -1,7 +1,6 @@
 package io.incumbent.api.intake;
 
 import io.incumbent.api.http.Problem;
-import io.incumbent.webhook.intake.AuthenticationFailure;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
@@ -9,6 +8,7 @@ import io.incumbent.webhook.intake.parse.SourceResolver;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Rejection;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Sender;
+import io.incumbent.webhook.intake.signature.AuthenticationFailure;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake;
 
 import io.incumbent.election.Term;
+import io.incumbent.webhook.intake.signature.AuthenticationFailure;
 import io.incumbent.webhook.intake.source.Reply;
 import java.util.Optional;
 import java.util.UUID;

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.UUID;
 
 /**
- * The state in which a signal was found. Every delivery changes the attempt number, even if the status ends up the same.
+ * The state in which a signal was found. The attempt number reveals a delivery that has led to the same status.
  *
  * @param status the stored status, which may have been introduced by a newer version
  * @param arrival the position of the signal in the order of arrival

@@ -3,8 +3,8 @@ package io.incumbent.cli.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.stream.Stream;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StatusFormatterTest {
@@ -51,7 +51,8 @@ class StatusFormatterTest {
         assertThat(cells(SignalFormatter.details(signal, Optional.empty()))).contains("Trace ID:|-");
 
         signal.put("traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01");
-        assertThat(cells(SignalFormatter.details(signal, Optional.empty()))).contains("Trace ID:|4bf92f3577b34da6a3ce929d0e0e4736");
+        assertThat(cells(SignalFormatter.details(signal, Optional.empty())))
+                .contains("Trace ID:|4bf92f3577b34da6a3ce929d0e0e4736");
     }
 
     @Test

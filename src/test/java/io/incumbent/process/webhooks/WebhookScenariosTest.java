@@ -144,6 +144,30 @@ class WebhookScenariosTest {
     }
 
     @Test
+    void statusShowsFailedAuthenticationWithoutAnyTextOfTheRequest() throws IOException {
+        request("{}")
+                .header("X-Gitlab-Token", "a-guess")
+                .post("/signals/gitlab")
+                .then()
+                .statusCode(401);
+        for (int i = 0; i < 30; i++) {
+            request("{}").post("/signals/a-guess-" + i);
+        }
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(given(at(leader.httpPort()))
+                                .get("/status")
+                                .jsonPath()
+                                .getList("deliveries.unauthenticated"))
+                        .extracting("source", "reason")
+                        .contains(tuple("gitlab", "wrong_secret"), tuple("(unknown)", "unknown_source")));
+        assertThat(cluster.rows("SELECT instance FROM instance_metadata WHERE rejected_webhooks::text ~ 'a-guess'"))
+                .isEmpty();
+        assertThat(cluster.execute(Map.of(), 0, "status", "--url", "127.0.0.1:" + leader.httpPort()))
+                .contains("Failed authentication", "does not match");
+    }
+
+    @Test
     void deliversIdenticalAlertsWithBasicAuth() {
         request("{}").post("/signals/monitor").then().statusCode(401).header("WWW-Authenticate", startsWith("Basic "));
         for (int i = 0; i < 2; i++) {

@@ -19,6 +19,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,7 +29,6 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -287,21 +288,20 @@ class SelectionModelTest {
         var after = START.plusSeconds(random.nextInt(60));
         var before = START.plusSeconds(40 + random.nextInt(60));
         var event = pick(random, EVENTS);
-        return Stream.of(
-                        new Criterion("status=" + status, it -> it.status.equals(status)),
-                        new Criterion("source=" + source, it -> it.source.equals(source)),
-                        new Criterion("key=" + key, it -> it.key.equals(key)),
-                        new Criterion("error=" + error, it -> it.detail.contains(error)),
-                        new Criterion("exactError=" + exactError, it -> it.detail.equals(exactError)),
-                        new Criterion("receivedAfter=" + after, it -> !it.receivedAt.isBefore(after)),
-                        new Criterion("receivedBefore=" + before, it -> it.receivedAt.isBefore(before)),
-                        new Criterion("completedAfter=" + START, it -> it.status.equals("COMPLETED")),
-                        new Criterion("header=x-EVENT: " + event, it -> it.event.equals(event)),
-                        where(pick(random, POINTERS), pick(random, VALUES)),
-                        where("/a", pick(random, VALUES)),
-                        where("/a", pick(random, VALUES)))
-                .filter(_ -> random.nextInt(7) == 0)
-                .toList();
+        var criteria = Arrays.asList(
+                new Criterion("status=" + status, it -> it.status.equals(status)),
+                new Criterion("source=" + source, it -> it.source.equals(source)),
+                new Criterion("key=" + key, it -> it.key.equals(key)),
+                new Criterion("error=" + error, it -> it.detail.contains(error)),
+                new Criterion("exactError=" + exactError, it -> it.detail.equals(exactError)),
+                new Criterion("receivedAfter=" + after, it -> !it.receivedAt.isBefore(after)),
+                new Criterion("receivedBefore=" + before, it -> it.receivedAt.isBefore(before)),
+                new Criterion("completedAfter=" + START, it -> it.status.equals("COMPLETED")),
+                new Criterion("header=x-EVENT: " + event, it -> it.event.equals(event)),
+                where(pick(random, POINTERS), pick(random, VALUES)),
+                where("/a", pick(random, VALUES)));
+        Collections.shuffle(criteria, random);
+        return criteria.subList(0, random.nextInt(4));
     }
 
     private static Criterion where(String pointer, String text) {

@@ -300,7 +300,7 @@ class SignalSearchTest {
     @Test
     void showsTheEventTypeFromAHeaderOrTheBody() {
         var sources = new HashMap<String, Source>();
-        for (var scheme : List.of("github", "stripe", "hubspot", "telegram")) {
+        for (var scheme : List.of("github", "stripe", "okta", "telegram")) {
             insertSignal(scheme, "QUEUED", 0);
             var settings = Map.of(
                     "incumbent.sources.%s.scheme".formatted(scheme),
@@ -312,8 +312,8 @@ class SignalSearchTest {
         PostgresServer.execute(
                 url,
                 "UPDATE signals SET body = '{\"type\": \"invoice.paid\"}', headers = E'x-github-event: push\\n'",
-                "UPDATE signals SET body = '[{\"subscriptionType\": \"a\"}, {\"subscriptionType\": \"b\"}]'"
-                        + " WHERE source = 'hubspot'");
+                "UPDATE signals SET body = '{\"data\": {\"events\": [{\"eventType\": \"a\"}, {\"eventType\": 1}]}}'"
+                        + " WHERE source = 'okta'");
         var runner = new QueryRunner(pool, identity, config, 1);
 
         var page = new PostgresSignalSearch(runner, new SignalScan(runner, System::nanoTime), sources)
@@ -321,7 +321,7 @@ class SignalSearchTest {
 
         assertThat(page.signals().reversed())
                 .extracting(entry -> entry.eventType().orElse("none"))
-                .containsExactly("push", "invoice.paid", "a, b", "none");
+                .containsExactly("push", "invoice.paid", "1, a", "none");
     }
 
     /** Parsing these bodies takes many times as long as one statement may run. */

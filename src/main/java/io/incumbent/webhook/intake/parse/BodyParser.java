@@ -110,7 +110,7 @@ final class BodyParser {
     }
 
     private static InvalidRequestException invalidSecret(BodySecret secret) {
-        return new InvalidRequestException(
+        return InvalidRequestException.unauthenticated(
                 SignatureErrors.invalidSecret(List.of(secret.location()), /* present= */ true));
     }
 

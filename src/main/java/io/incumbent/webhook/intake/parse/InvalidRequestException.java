@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake.parse;
 
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
+import io.incumbent.webhook.intake.signature.AuthenticationError;
 
 /**
  * Aborts the parsing of a request at the first error. Any client can trigger this exception, so it skips the expensive
@@ -17,6 +18,10 @@ public final class InvalidRequestException extends RuntimeException {
 
     static InvalidRequestException malformed(String detail) {
         return new InvalidRequestException(new InvalidRequest.Malformed(detail));
+    }
+
+    static InvalidRequestException unauthenticated(AuthenticationError error) {
+        return new InvalidRequestException(new InvalidRequest.Unauthenticated(error.cause(), error.detail()));
     }
 
     public InvalidRequest result() {

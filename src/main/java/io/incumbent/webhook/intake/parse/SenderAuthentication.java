@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.BearerTokens;
 import io.incumbent.platform.auth.Sha256;
-import io.incumbent.webhook.intake.AuthenticationFailure;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.request.RequestValues;
+import io.incumbent.webhook.intake.signature.AuthenticationError;
+import io.incumbent.webhook.intake.signature.AuthenticationFailure;
 import io.incumbent.webhook.intake.signature.SignatureErrors;
 import io.incumbent.webhook.intake.signature.SignatureVerifier;
 import io.incumbent.webhook.intake.source.AuthMethod;
@@ -119,8 +120,8 @@ sealed interface SenderAuthentication {
             return verifier.usesPublicKey();
         }
 
-        private static void reject(InvalidRequest reason) {
-            throw new InvalidRequestException(reason);
+        private static void reject(AuthenticationError reason) {
+            throw InvalidRequestException.unauthenticated(reason);
         }
     }
 
@@ -132,7 +133,7 @@ sealed interface SenderAuthentication {
                 var problem = values.isEmpty()
                         ? "The Authorization header is missing."
                         : "The Authorization header does not contain a valid token.";
-                throw new InvalidRequestException(new InvalidRequest.Unauthenticated(
+                throw InvalidRequestException.unauthenticated(new AuthenticationError(
                         values.isEmpty()
                                 ? AuthenticationFailure.MISSING_CREDENTIALS
                                 : AuthenticationFailure.WRONG_SECRET,
@@ -185,7 +186,7 @@ sealed interface SenderAuthentication {
             }
             if (!matched) {
                 boolean present = !head.values().atFirstPresent(locations).isEmpty();
-                throw new InvalidRequestException(SignatureErrors.invalidSecret(locations, present));
+                throw InvalidRequestException.unauthenticated(SignatureErrors.invalidSecret(locations, present));
             }
             head.authenticated().set(true);
         }

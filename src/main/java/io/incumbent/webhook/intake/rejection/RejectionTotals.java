@@ -18,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 
 /**
- * Adds up this instance's rejected webhooks, and stores the totals for the status of the group. However many requests are
- * rejected, it makes at most one write per second, and no request waits for it.
+ * Adds up this instance's rejected webhooks, and stores the totals for the status of the group. However many requests
+ * are rejected, it makes at most one write per second, and no request waits for it.
  */
 @Singleton
 class RejectionTotals implements RejectedSignals.Listener {

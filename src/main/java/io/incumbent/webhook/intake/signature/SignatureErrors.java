@@ -3,8 +3,6 @@ package io.incumbent.webhook.intake.signature;
 import static java.util.stream.Collectors.joining;
 
 import io.incumbent.platform.logging.DurationText;
-import io.incumbent.webhook.intake.AuthenticationFailure;
-import io.incumbent.webhook.intake.IntakeResult.InvalidRequest.Unauthenticated;
 import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.signature.SignatureFormat.Encoding;
 import java.time.Duration;
@@ -20,44 +18,44 @@ public final class SignatureErrors {
      *
      * @param present whether any of the locations has a value
      */
-    public static Unauthenticated invalidSecret(List<Location> locations, boolean present) {
+    public static AuthenticationError invalidSecret(List<Location> locations, boolean present) {
         var description = locations.stream().map(Location::describe).collect(joining(" or "));
-        return new Unauthenticated(
+        return new AuthenticationError(
                 present ? AuthenticationFailure.WRONG_SECRET : AuthenticationFailure.MISSING_CREDENTIALS,
                 "Missing or invalid secret for this source. Send it in " + description + ".");
     }
 
-    static Unauthenticated invalidId(SignatureFormat format) {
-        return new Unauthenticated(
+    static AuthenticationError invalidId(SignatureFormat format) {
+        return new AuthenticationError(
                 AuthenticationFailure.MISSING_CREDENTIALS,
                 "Expected exactly one ID of 1 to 255 printable ASCII characters in %s. %s"
                         .formatted(describeFirst(format.idLocations()), describeScheme(format)));
     }
 
-    static Unauthenticated invalidTimestamp(SignatureFormat format) {
-        return new Unauthenticated(
+    static AuthenticationError invalidTimestamp(SignatureFormat format) {
+        return new AuthenticationError(
                 AuthenticationFailure.MISSING_CREDENTIALS,
                 "Expected exactly one Unix timestamp (in seconds) in %s. %s"
                         .formatted(describeTimestamp(format), describeScheme(format)));
     }
 
-    static Unauthenticated missingSignature(SignatureFormat format) {
-        return new Unauthenticated(
+    static AuthenticationError missingSignature(SignatureFormat format) {
+        return new AuthenticationError(
                 AuthenticationFailure.MISSING_CREDENTIALS,
                 "Missing signature: expected it in %s. %s"
                         .formatted(describeFirst(format.locations()), describeScheme(format)));
     }
 
-    static Unauthenticated tooManySignatures(SignatureFormat format, int limit) {
-        return new Unauthenticated(
+    static AuthenticationError tooManySignatures(SignatureFormat format, int limit) {
+        return new AuthenticationError(
                 AuthenticationFailure.WRONG_SECRET,
                 "Too many signatures: expected at most %d values in %s."
                         .formatted(limit, describeFirst(format.locations())));
     }
 
-    static Unauthenticated outsideTolerance(
+    static AuthenticationError outsideTolerance(
             SignatureFormat format, String timestamp, Duration offset, Duration tolerance) {
-        return new Unauthenticated(
+        return new AuthenticationError(
                 AuthenticationFailure.STALE_TIMESTAMP,
                 "The timestamp %s in %s differs from the server's clock by %s, but the tolerance is %s."
                         .formatted(
@@ -67,7 +65,7 @@ public final class SignatureErrors {
                                 DurationText.of(tolerance)));
     }
 
-    static Unauthenticated invalidSignature(SignatureFormat format) {
+    static AuthenticationError invalidSignature(SignatureFormat format) {
         var prefix = format.prefix().isEmpty() ? "" : "'" + format.prefix() + "' followed by ";
         var encoding = format.encoding() == Encoding.HEX ? "hex" : "base64";
         var algorithm = switch (format.algorithm()) {
@@ -75,7 +73,7 @@ public final class SignatureErrors {
             case ED25519 -> "Ed25519 signature";
             case ECDSA -> "ECDSA signature";
         };
-        return new Unauthenticated(
+        return new AuthenticationError(
                 AuthenticationFailure.WRONG_SECRET,
                 "Invalid signature in %s. Expected %sthe %s-encoded %s of %s."
                         .formatted(

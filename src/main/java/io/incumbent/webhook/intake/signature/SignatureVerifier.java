@@ -3,7 +3,6 @@ package io.incumbent.webhook.intake.signature;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.StandardWebhooks;
-import io.incumbent.webhook.intake.IntakeResult.InvalidRequest.Unauthenticated;
 import io.incumbent.webhook.intake.request.RequestValues;
 import io.incumbent.webhook.intake.signature.SignedContent.Part;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -101,7 +100,8 @@ public final class SignatureVerifier {
      * @param tolerance the maximum difference between the signature's timestamp and {@code now}, in either direction
      * @return the reason for rejecting the request, or empty if it is valid
      */
-    public Optional<Unauthenticated> findError(RequestValues request, byte[] body, Instant now, Duration tolerance) {
+    public Optional<AuthenticationError> findError(
+            RequestValues request, byte[] body, Instant now, Duration tolerance) {
         var envelope = readEnvelope(request);
         var error = findEnvelopeError(envelope, now, tolerance);
         if (error.isEmpty() && !hasValidSignature(envelope, request, body)) {
@@ -114,7 +114,7 @@ public final class SignatureVerifier {
      * Performs the checks of {@link #findError} that do not need the raw body: the required values must be present, the
      * number of signatures must be within the limit, and the timestamp must be within the tolerance.
      */
-    public Optional<Unauthenticated> findPreconditionError(RequestValues request, Instant now, Duration tolerance) {
+    public Optional<AuthenticationError> findPreconditionError(RequestValues request, Instant now, Duration tolerance) {
         return findEnvelopeError(readEnvelope(request), now, tolerance);
     }
 
@@ -128,7 +128,7 @@ public final class SignatureVerifier {
                 split(request.atFirstPresent(format.locations())));
     }
 
-    private Optional<Unauthenticated> findEnvelopeError(Envelope envelope, Instant now, Duration tolerance) {
+    private Optional<AuthenticationError> findEnvelopeError(Envelope envelope, Instant now, Duration tolerance) {
         if (envelope.signatures().size() > maxSignatures) {
             return Optional.of(SignatureErrors.tooManySignatures(format, maxSignatures));
         }

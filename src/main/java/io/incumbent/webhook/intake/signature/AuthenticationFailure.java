@@ -1,4 +1,4 @@
-package io.incumbent.webhook.intake;
+package io.incumbent.webhook.intake.signature;
 
 import io.incumbent.platform.logging.Coded;
 
