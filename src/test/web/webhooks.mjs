@@ -1,5 +1,5 @@
 // Tests the webhook screens in a browser. The arguments are the URL of an instance, a URL that partitions it from
-// PostgreSQL, an operator's token and the secret of the source "github". The delivery target dead-letters a body that
+// PostgreSQL, an operator's token and the secret of the GitHub sources. The delivery target dead-letters a body that
 // contains "reject" on its first attempt, and accepts everything else.
 import assert from "node:assert/strict";
 import {createHmac} from "node:crypto";
@@ -56,14 +56,15 @@ async function createDeadLetters(source, signalKeys, customer) {
   await awaitCount(`status=DEAD&where=/customer=${customer}`, signalKeys.length);
 }
 
-function sendGithubEvent(key, body, {secret = githubSecret, contentType = "application/json", status = 200} = {}) {
+function sendGithubEvent(key, body, options = {}) {
+  const {source = "github", secret = githubSecret, contentType = "application/json", status = 200} = options;
   const headers = {
     "Content-Type": contentType,
     "X-GitHub-Delivery": key,
     "X-GitHub-Event": "push",
     "X-Hub-Signature-256": `sha256=${createHmac("sha256", secret).update(body).digest("hex")}`,
   };
-  return send("github", body, headers, status);
+  return send(source, body, headers, status);
 }
 
 async function search(page, label, text) {
@@ -90,12 +91,11 @@ async function pause(page, label) {
 async function showsWhyWebhooksWereRejected(page) {
   await sendGithubEvent("forged", "{}", {secret: "a-different-secret", status: 401});
   await send("gihtub", "{}", {}, 400);
-  await sendGithubEvent("reused", "{}");
-  await sendGithubEvent("reused", "[]", {status: 409});
+  await sendGithubEvent("broken", "{not json", {source: "builds", status: 400});
   const row = name => page.getByRole("region", {name: "Rejected webhooks"}).getByRole("row", {name});
   await expectText(row("github"), "The signature or secret does not match.");
   await expectText(row("(unknown)"), "The source is not configured.");
-  await expectText(row("github"), "The key was already used with a different body.");
+  await expectText(row("builds"), "The body is not valid JSON");
   await expectText(page.getByRole("region", {name: "Status"}), "Some rejected in the last hour");
 }
 

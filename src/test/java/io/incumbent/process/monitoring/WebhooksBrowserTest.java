@@ -104,6 +104,9 @@ class WebhooksBrowserTest {
                 Map.entry("INCUMBENT_SIGNALS_AUTHENTICATION", "none"),
                 Map.entry("INCUMBENT_SOURCES_GITHUB_SCHEME", "github"),
                 Map.entry("INCUMBENT_SOURCES_GITHUB_SECRET", GITHUB_SECRET),
+                Map.entry("INCUMBENT_SOURCES_BUILDS_SCHEME", "github"),
+                Map.entry("INCUMBENT_SOURCES_BUILDS_SECRET", GITHUB_SECRET),
+                Map.entry("INCUMBENT_SOURCES_BUILDS_BODY", "json"),
                 Map.entry("INCUMBENT_SOURCES_SHOP_BODY", "json"),
                 Map.entry("INCUMBENT_SOURCES_BILLING_BODY", "json"),
                 Map.entry("INCUMBENT_SOURCES_MAIL_BODY", "json"));
