@@ -40,7 +40,10 @@ SELECT signal, status, attempt, arrival, matches FROM (
                                    AND lower(split_part(line, ': ', 1) COLLATE "C") = h.name)))
                     -- A body is parsed only if it contains the values, or Unicode escapes that could spell them.
                     AND (cardinality(:body_paths::text[]) = 0
-                         OR (s.body LIKE ALL (:body_patterns::bytea[]) OR s.body LIKE :escape_pattern::bytea)
+                         OR (s.body LIKE ALL (:body_patterns::bytea[])
+                             AND (cardinality(:number_patterns::text[]) = 0
+                                  OR encode(s.body, 'escape') COLLATE "C" ~ ALL (:number_patterns::text[]))
+                             OR s.body LIKE :escape_pattern::bytea)
                             AND NOT EXISTS (
                             SELECT FROM unnest(:body_paths::text[], :body_strings::text[], :body_literals::jsonb[])
                                    AS b (path, string, literal)

@@ -51,6 +51,9 @@ public final class SelectionBench {
     private static final String STRING_SEARCH = "signals --count --where /data/object/customer=cus_00007";
     private static final String NUMBER_SEARCH = "signals --count --where /data/object/amount=7";
 
+    /** Every body matches, so each has to be parsed. */
+    private static final String FULL_SEARCH = "signals --count --where /type=invoice.paid";
+
     private static final List<String> COMMANDS = List.of(
             "signals",
             "signals --key 000000007",
@@ -60,6 +63,7 @@ public final class SelectionBench {
             "signals --count --header X-Event=e7",
             STRING_SEARCH,
             NUMBER_SEARCH,
+            FULL_SEARCH,
             NUMBER_SEARCH + " --received-after 1d",
             "retry --status dead --dry-run",
             "retry --status dead --received-after 1d",
@@ -93,16 +97,20 @@ public final class SelectionBench {
     }
 
     private void measure(PostgresServer postgres, RedisServer redis, int signals) throws Exception {
-        var url = postgres.migratedDatabase();
-        PostgresServer.execute(url, FILL.formatted(signals), "VACUUM ANALYZE", "CHECKPOINT");
+        var url = postgres.newDatabase();
         var environment = new HashMap<>(InstanceCluster.storeEnvironment(postgres, url, redis));
         environment.put("INCUMBENT_ELECTION_GROUP", "bench");
         environment.put("INCUMBENT_SIGNALS_AUTHENTICATION", "none");
         environment.put("INCUMBENT_SIGNALS_RETENTION", "30d");
         environment.put("INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString());
         try (var instance = BenchInstance.start(processes, environment, BenchInstance.chartCommand())) {
+            PostgresServer.execute(url, FILL.formatted(signals), "VACUUM ANALYZE", "CHECKPOINT");
             time("plain SQL for the customer", () -> query(url, PLAIN_SQL.formatted("customer", "\"cus_00007\"")));
             time("plain SQL for the amount", () -> query(url, PLAIN_SQL.formatted("amount", "7")));
+            var withoutWorkers = url + "?options=-c%20max_parallel_workers_per_gather=0";
+            time(
+                    "plain SQL for the amount, in one process",
+                    () -> query(withoutWorkers, PLAIN_SQL.formatted("amount", "7")));
             for (var command : COMMANDS) {
                 time(command, () -> run(instance, command));
             }
@@ -117,7 +125,7 @@ public final class SelectionBench {
         record("p99 of ingestion (ms)", ingestionMillis(instance));
         var ingestion = CompletableFuture.supplyAsync(() -> ingestionMillis(instance));
         while (!ingestion.isDone()) {
-            run(instance, NUMBER_SEARCH);
+            run(instance, FULL_SEARCH);
         }
         record("p99 of ingestion during a search (ms)", ingestion.join());
     }

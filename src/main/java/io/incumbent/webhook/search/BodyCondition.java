@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.incumbent.webhook.intake.json.JsonPointer;
+import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -23,6 +24,9 @@ public record BodyCondition(JsonPointer pointer, String value) {
 
     /** Matches what JSON can write with a short escape, and what has a meaning in a LIKE pattern. */
     private static final Pattern SPECIAL_CHARACTERS = Pattern.compile("[\"\\\\/%]+");
+
+    /** Matches a token that can only be a field name, and has no meaning in a regular expression. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_][-A-Za-z0-9_]*");
 
     /** Parses {@code pointer=value}. Returns empty for any other text. */
     public static Optional<BodyCondition> parse(String text) {
@@ -46,9 +50,23 @@ public record BodyCondition(JsonPointer pointer, String value) {
 
     /** Returns a LIKE pattern that every matching body satisfies, unless the body contains Unicode escapes. */
     byte[] likePattern() {
-        // A number has many spellings, such as 100, 100.0 and 1e2.
         var text = NUMBER.matcher(value).matches() ? "" : value;
         return ("%" + SPECIAL_CHARACTERS.matcher(text).replaceAll("%").replace("_", "\\_") + "%").getBytes(UTF_8);
+    }
+
+    /**
+     * Like {@link #likePattern}, but a regular expression for a number. All of its spellings, such as 150, 150.0 and
+     * 1.5e2, have the same significant digits.
+     */
+    Optional<String> numberPattern() {
+        if (!NUMBER.matcher(value).matches()) {
+            return Optional.empty();
+        }
+        var digits =
+                new BigDecimal(value).stripTrailingZeros().unscaledValue().abs().toString();
+        var name = pointer.tokens().getLast();
+        var field = PLAIN_NAME.matcher(name).matches() ? '"' + name + "\"\\s*:\\s*\"?-?" : "";
+        return Optional.of(field + "[0.]*" + String.join("\\.?", digits.split("", 0)) + "[0.]*[^0-9.]");
     }
 
     @Override

@@ -133,6 +133,9 @@ public class SignalScan {
                 .with(
                         "body_patterns",
                         body.stream().map(BodyCondition::likePattern).toArray(byte[][]::new))
+                .with(
+                        "number_patterns",
+                        body.stream().flatMap(it -> it.numberPattern().stream()).toArray(String[]::new))
                 .with("escape_pattern", UNICODE_ESCAPE_PATTERN);
     }
 

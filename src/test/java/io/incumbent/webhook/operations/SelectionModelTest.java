@@ -63,6 +63,9 @@ class SelectionModelTest {
             body("{\"a\": \"\"}", "/a", ""),
             body("{\"a\": \"100\"}", "/a", "100"),
             body("{\"a\": 100.00}", "/a", new BigDecimal(100)),
+            body("{\"a\"\r\n:\t0.00100E+5\n}", "/a", new BigDecimal(100)),
+            body("{\"a\": -0.0}", "/a", BigDecimal.ZERO),
+            body("{\"a\": 90.07199254740993e14}", "/a", new BigDecimal("9007199254740993")),
             body("{\"a\": 1e2}", "/a", new BigDecimal(100)),
             body("{\"a\": 9007199254740993}", "/a", new BigDecimal("9007199254740993")),
             body("{\"a\": 1e999}", "/a", new BigDecimal("1e999")),
@@ -91,6 +94,7 @@ class SelectionModelTest {
             "100",
             "1.0e2",
             "0100",
+            "0",
             "1",
             "9007199254740993",
             "9007199254740992",
@@ -306,7 +310,7 @@ class SelectionModelTest {
 
     private static Criterion where(String pointer, String text) {
         Predicate<Object> equal = value -> switch (value) {
-            case BigDecimal number -> text.matches("[1-9][0-9.e]*") && number.compareTo(new BigDecimal(text)) == 0;
+            case BigDecimal number -> text.matches("0|[1-9][0-9.e]*") && number.compareTo(new BigDecimal(text)) == 0;
             case Keyword keyword -> keyword.text().equals(text);
             default -> value.equals(text);
         };
@@ -318,7 +322,7 @@ class SelectionModelTest {
     /** Random filters rarely combine the pointer and the value that an awkward body needs. */
     @Test
     void everyBodyAgreesWithTheModelForEveryCondition() {
-        receive(new Random(3), 200);
+        receive(new Random(3), 300);
         assertThat(signals.stream().map(it -> it.body).distinct()).hasSameSizeAs(BODIES);
 
         POINTERS.stream()
