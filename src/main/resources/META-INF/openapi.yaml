@@ -648,62 +648,6 @@ paths:
          "403": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
          default: {description: Same as GET.}}
-  /runbooks:
-    get:
-      tags: [Operators]
-      summary: Read the runbooks
-      description: Returns the runbooks for this version as an HTML page. The anchor of a runbook is its lowercase name.
-      operationId: runbooks
-      responses:
-        "200":
-          description: The runbooks.
-          content:
-            text/html: {schema: {type: string}}
-        "400": {$ref: "#/components/responses/Invalid"}
-        "405": {$ref: "#/components/responses/MethodNotAllowed"}
-        "431": {$ref: "#/components/responses/HeadersTooLong"}
-        "500": {$ref: "#/components/responses/Unexpected"}
-        default: {$ref: "#/components/responses/Other"}
-    head:
-      tags: [Operators]
-      summary: Read the runbooks
-      description: Returns the same status and headers as GET, without a body.
-      operationId: runbooksHead
-      responses:
-        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
-         "431": {description: Same as GET.}, "500": {description: Same as GET.}, default: {description: Same as GET.}}
-  /access:
-    get:
-      tags: [Operators]
-      summary: Get the caller's role and permissions
-      description: >-
-        Returns the role of the caller's token, or `none`. The flags indicate whether the caller can list instances
-        (`maySee`), read signals (`mayRead`), retry signals (`mayRetry`) and run operator commands (`maySteer`).
-      operationId: access
-      responses:
-        "200":
-          description: The caller's role and permissions.
-          content:
-            application/json:
-              schema:
-                required: [role, maySee, mayRead, mayRetry, maySteer]
-                properties: {role: {type: string}, maySee: {type: boolean}, mayRead: {type: boolean}, mayRetry: {type: boolean}, maySteer: {type: boolean}}
-              examples: {one: {value: {role: viewer, maySee: true, mayRead: true, mayRetry: false, maySteer: false}}}
-        "400": {$ref: "#/components/responses/Invalid"}
-        "405": {$ref: "#/components/responses/MethodNotAllowed"}
-        "406": {$ref: "#/components/responses/NotAcceptable"}
-        "431": {$ref: "#/components/responses/HeadersTooLong"}
-        "500": {$ref: "#/components/responses/Unexpected"}
-        default: {$ref: "#/components/responses/Other"}
-    head:
-      tags: [Operators]
-      summary: Get the caller's role and permissions
-      description: Returns the same status and headers as GET, without a body.
-      operationId: accessHead
-      responses:
-        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
-         "406": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
-         default: {description: Same as GET.}}
   /queue/traffic:
     get:
       tags: [Queue]
@@ -1268,62 +1212,6 @@ paths:
         {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
          "403": {description: Same as GET.}, "404": {description: Same as GET.}, "405": {description: Same as GET.},
          "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
-         default: {description: Same as GET.}}
-  /runbooks:
-    get:
-      tags: [Operators]
-      summary: Read the runbooks
-      description: Returns the runbooks for this version as an HTML page. The anchor of a runbook is its lowercase name.
-      operationId: runbooks
-      responses:
-        "200":
-          description: The runbooks.
-          content:
-            text/html: {schema: {type: string}}
-        "400": {$ref: "#/components/responses/Invalid"}
-        "405": {$ref: "#/components/responses/MethodNotAllowed"}
-        "431": {$ref: "#/components/responses/HeadersTooLong"}
-        "500": {$ref: "#/components/responses/Unexpected"}
-        default: {$ref: "#/components/responses/Other"}
-    head:
-      tags: [Operators]
-      summary: Read the runbooks
-      description: Returns the same status and headers as GET, without a body.
-      operationId: runbooksHead
-      responses:
-        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
-         "431": {description: Same as GET.}, "500": {description: Same as GET.}, default: {description: Same as GET.}}
-  /access:
-    get:
-      tags: [Operators]
-      summary: Get the caller's role and permissions
-      description: >-
-        Returns the role of the caller's token, or `none`. The flags indicate whether the caller can list instances
-        (`maySee`), read signals (`mayRead`), retry signals (`mayRetry`) and run operator commands (`maySteer`).
-      operationId: access
-      responses:
-        "200":
-          description: The caller's role and permissions.
-          content:
-            application/json:
-              schema:
-                required: [role, maySee, mayRead, mayRetry, maySteer]
-                properties: {role: {type: string}, maySee: {type: boolean}, mayRead: {type: boolean}, mayRetry: {type: boolean}, maySteer: {type: boolean}}
-              examples: {one: {value: {role: viewer, maySee: true, mayRead: true, mayRetry: false, maySteer: false}}}
-        "400": {$ref: "#/components/responses/Invalid"}
-        "405": {$ref: "#/components/responses/MethodNotAllowed"}
-        "405": {$ref: "#/components/responses/NotAcceptable"}
-        "431": {$ref: "#/components/responses/HeadersTooLong"}
-        "500": {$ref: "#/components/responses/Unexpected"}
-        default: {$ref: "#/components/responses/Other"}
-    head:
-      tags: [Operators]
-      summary: Get the caller's role and permissions
-      description: Returns the same status and headers as GET, without a body.
-      operationId: accessHead
-      responses:
-        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "405": {description: Same as GET.},
-         "405": {description: Same as GET.}, "431": {description: Same as GET.}, "500": {description: Same as GET.},
          default: {description: Same as GET.}}
   "/signals/{id}/retry":
     post:

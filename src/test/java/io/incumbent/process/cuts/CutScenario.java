@@ -153,6 +153,8 @@ enum CutScenario {
             AS_STANDBY_WORKER.then(survivor(pull("fail", ", \"dead\": true"))),
             RETRY_DEAD,
             survivor(PULL)),
+    QUEUE_BEGINNING("INTO signal_operations", AS_STANDBY_WORKER.then(survivor(PULL)), REPLAY, survivor(PULL)),
+    QUEUE_SELECTION("INTO selected_signals", AS_STANDBY_WORKER.then(survivor(PULL)), REPLAY, survivor(PULL)),
     QUEUE_REPLAY("SET status = 'QUEUED'", AS_STANDBY_WORKER.then(survivor(PULL)), REPLAY, survivor(PULL)),
     QUEUE_DELETE(
             "SET status = 'DELETED'", AS_STANDBY_WORKER, post("/queue/delete", "{\"status\": \"QUEUED\"}"), NOTHING),

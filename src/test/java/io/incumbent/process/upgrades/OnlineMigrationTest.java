@@ -44,7 +44,8 @@ class OnlineMigrationTest {
             // The objects of later migrations would otherwise count as name conflicts.
             PostgresServer.execute(
                     url,
-                    "DROP TABLE job_outputs, job_runs, schedule_hosts",
+                    "DROP TABLE job_outputs, job_runs, schedule_hosts, selected_signals, signal_operations",
+                    "DROP FUNCTION incumbent_body_values",
                     "DROP INDEX leadership_history_unsuccessful");
             reader.setAutoCommit(false);
             reader.createStatement().execute("SELECT FROM instance_metadata");
