@@ -31,6 +31,7 @@ class ProviderTableTest {
             "resend-interval",
             "retry-period",
             "request-id",
+            "event-type",
             "retry-changes-body");
 
     static Stream<Provider> providers() {
@@ -93,6 +94,7 @@ class ProviderTableTest {
         var settings = new HashMap<>(provider.settings());
         settings.remove("retries-may-differ");
         settings.remove("retry-period");
+        settings.remove("event-type");
         settings.putAll(Map.of("scheme", provider.kind().name().toLowerCase(Locale.ROOT), "secret", "the-secret"));
         var environment = new HashMap<String, String>();
         settings.forEach((name, value) -> environment.put(
@@ -110,7 +112,7 @@ class ProviderTableTest {
                 Map.of("incumbent.sources.shop.scheme", scheme, "incumbent.sources.shop.secret", "the-secret")));
         assertThat(sources)
                 .usingRecursiveComparison()
-                .ignoringFieldsMatchingRegexes(".*authentication.*", ".*resends.*")
+                .ignoringFieldsMatchingRegexes(".*authentication.*", ".*resends.*", ".*eventType.*")
                 .isEqualTo(builtIn);
     }
 }
