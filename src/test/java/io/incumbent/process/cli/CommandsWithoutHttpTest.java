@@ -97,7 +97,8 @@ class CommandsWithoutHttpTest {
             cluster.execute(settings(other, port), 1, "queue", "pause");
             assertThat(cluster.execute(sameTables, 0, "queue", "pause", "--source", "typo"))
                     .contains("typo");
-            cluster.execute(wrongPassword, 0, "queue", "resume"); // The same settings need no connection.
+            // The same settings need no connection.
+            cluster.execute(wrongPassword, 0, "queue", "resume", "--source", "typo");
 
             var actions = "SELECT action FROM leadership_orders ORDER BY id";
             assertThat(LeadershipStoreFixture.rows(other, actions)).containsExactly("pause");
