@@ -44,7 +44,7 @@ record Operation(
         return with(Phase.CHANGING, Optional.of(auditedCommand));
     }
 
-    /** @param skipped those of the handled signals that were left unchanged */
+    /** @param skipped the signals in this batch that were not changed, by their current status */
     Operation afterChanging(StatusCounts handled, StatusCounts skipped, long lastArrival) {
         return new Operation(
                 id,

@@ -20,7 +20,7 @@ public interface QueueOperations {
     PauseState pause(Optional<String> source, QueueCommand command) throws SQLException;
 
     /**
-     * Ends the pause of one source, or the pause of all sources. The latter leaves those of single sources in place.
+     * Resumes one source or all sources. Resuming all sources does not affect a source that was paused individually.
      *
      * @return the new state, or empty if nothing was changed because a source was given and all sources are paused
      */

@@ -71,7 +71,7 @@ record SignalUpdates(Connection connection, String group) {
         }
     }
 
-    /** Erases the signals, and unblocks those that were waiting for them. */
+    /** Erases the signals, and unblocks the next signal of each ordering key. */
     private void erase(UUID[] signals) throws SQLException {
         var keys = ERASE.with("signals", signals)
                 .query(connection, row -> new OrderingKey(row.getString("source"), row.getString("ordering_key")));

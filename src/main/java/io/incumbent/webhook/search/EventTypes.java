@@ -39,7 +39,7 @@ final class EventTypes {
         };
     }
 
-    /** Returns the types of those signals that have one. */
+    /** Returns the event types by signal ID. Signals without a type are omitted. */
     Map<UUID, String> read(QueryRunner runner, UUID... signals) {
         var types = new HashMap<UUID, String>();
         if (!places.isEmpty() && signals.length > 0) {
