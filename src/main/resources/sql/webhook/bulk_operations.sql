@@ -44,8 +44,11 @@ UPDATE signal_operations
  WHERE id = :id;
 
 -- name: add_signals
-INSERT INTO selected_signals (operation, arrival, signal, attempt, status)
-SELECT :id, * FROM unnest(:arrivals::bigint[], :signals::uuid[], :attempts::int[], :statuses::text[]);
+INSERT INTO selected_signals (operation, status, arrival, signal, attempt)
+SELECT :id, :status, *
+  FROM unnest(string_to_array(:arrivals, ',')::bigint[], string_to_array(:signals, ',')::uuid[],
+              string_to_array(:attempts, ',')::int[]) AS s (arrival)
+ ORDER BY arrival;
 
 -- name: select_newest_signals
 SELECT signal FROM selected_signals WHERE operation = :id ORDER BY arrival DESC LIMIT :limit;

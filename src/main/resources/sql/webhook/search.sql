@@ -1,14 +1,20 @@
 -- The statements that find signals. scan is the only one that evaluates a filter, for lists, counts and operations.
 
 -- name: scan
--- Visits deliveries, newest first, and returns those that match. No index covers completed signals or their content,
+-- Visits deliveries, newest first, and finds those that match. No index covers completed signals or their content,
 -- because it would slow down every webhook. The cost of a row depends on its body, so the statement limits its own
--- duration: once the time is up, it returns the following rows with a null result, which quickly reaches the limit.
+-- duration: once the time is up, the following rows get a null result, which quickly reaches the limit.
+--
+-- The result has one row per status, or a single row without a status if nothing matches. A row per signal would fill
+-- the instance's heap, and the garbage collections would delay webhooks.
 --
 -- The statement is planned for its actual values, so a criterion that is null has no effect on the plan. A sort would
 -- have to read all rows before it returns the first.
 SELECT set_config('enable_sort', 'off', true), set_config('jit', 'off', true) FOR KEY SHARE;
-SELECT signal, status, attempt, arrival, matches FROM (
+WITH body_conditions AS MATERIALIZED (
+    SELECT path::text[], ARRAY[to_jsonb(string), literal] AS accepted
+      FROM unnest(:body_paths::text[], :body_strings::text[], :body_literals::jsonb[]) AS b (path, string, literal)),
+found AS MATERIALIZED (SELECT * FROM (
     SELECT d.signal, d.status, d.attempt, d.arrival,
            CASE WHEN clock_timestamp() <= (SELECT clock_timestamp() + :time_limit_ms * interval '1 ms') THEN (
                d.group_name = :group_name
@@ -33,7 +39,7 @@ SELECT signal, status, attempt, arrival, matches FROM (
                     AND (:received_before::timestamptz IS NULL OR s.received_at < :received_before)
                     AND (cardinality(:header_names::text[]) = 0 OR NOT EXISTS (
                          SELECT FROM unnest(:header_names::text[], :header_values::text[]) AS h (name, value)
-                          WHERE NOT EXISTS (
+                          WHERE strpos(concat(s.headers, s.content_type), h.value) = 0 OR NOT EXISTS (
                                 SELECT FROM string_to_table(
                                        concat(s.headers, 'Content-Type: ' || s.content_type), chr(10)) AS line
                                  WHERE substr(line, length(h.name) + 3) = h.value
@@ -45,10 +51,8 @@ SELECT signal, status, attempt, arrival, matches FROM (
                                   OR encode(s.body, 'escape') COLLATE "C" ~ ALL (:number_patterns::text[]))
                              OR s.body LIKE :escape_pattern::bytea)
                             AND NOT EXISTS (
-                            SELECT FROM unnest(:body_paths::text[], :body_strings::text[], :body_literals::jsonb[])
-                                   AS b (path, string, literal)
-                             WHERE (incumbent_body_values(s.body, b.path::text[])
-                                    && ARRAY[to_jsonb(b.string), b.literal]) IS NOT TRUE))
+                                SELECT FROM body_conditions b
+                                 WHERE (incumbent_body_values(s.body, b.path) && b.accepted) IS NOT TRUE))
                     FROM signals s WHERE s.id = d.signal))) IS TRUE END AS matches
       FROM deliveries d
      WHERE (:before::uuid IS NULL OR d.signal < :before)
@@ -56,7 +60,17 @@ SELECT signal, status, attempt, arrival, matches FROM (
        -- Failed and dead-lettered signals have an index in this order.
        AND (coalesce(:status::text, '') NOT IN ('FAILED', 'DEAD') OR d.group_name = :group_name AND d.status = :status)
      ORDER BY d.signal DESC) AS visited
- WHERE matches IS NOT FALSE LIMIT :limit;
+     -- The additional row shows whether there are more.
+     WHERE matches IS NOT FALSE LIMIT :limit + 1),
+remainder AS MATERIALIZED (
+    SELECT coalesce((SELECT signal FROM found WHERE matches IS NULL ORDER BY signal DESC LIMIT 1),
+                    (SELECT signal FROM found ORDER BY signal DESC OFFSET :limit)) AS newest)
+SELECT r.newest AS next, f.status, count(f.signal) AS count,
+       string_agg(f.signal::text, ',') FILTER (WHERE :lists_signals) AS signals,
+       string_agg(f.attempt::text, ',') FILTER (WHERE :lists_signals) AS attempts,
+       string_agg(f.arrival::text, ',') FILTER (WHERE :lists_signals) AS arrivals
+  FROM remainder r LEFT JOIN found f ON r.newest IS NULL OR f.signal > r.newest
+ GROUP BY r.newest, f.status;
 
 -- name: select_candidates
 -- Uses the indexes that are not ordered by ID to find a short list of signals that includes all matches. Returns null if

@@ -6,10 +6,9 @@ import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.webhook.operations.Operation.Phase;
 import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
 import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException;
+import io.incumbent.webhook.search.Matches;
 import io.incumbent.webhook.search.SignalScan;
-import io.incumbent.webhook.search.SignalState;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -93,22 +92,24 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
 
     /** Scans outside of any transaction, so that a slow search holds no lock. */
     private Step select(Operation operation, BulkRequest request) throws SQLException {
-        var matches = new ArrayList<SignalState>();
         var filter = request.filter().unchangedSince(operation.startedAt());
-        var next = scan.scan(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP, matches::add);
-        var applicable =
-                matches.stream().collect(partitioningBy(it -> request.change().appliesTo(it.status())));
+        var found = scan.find(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP);
+        var applicable = found.matches().stream()
+                .collect(partitioningBy(it -> request.change().appliesTo(it.status())));
         var selected = applicable.getOrDefault(true, List.of());
-        var skipped = applicable.getOrDefault(false, List.of());
+        var added = new StatusCounts(Matches.countByStatus(selected));
+        var skipped = new StatusCounts(Matches.countByStatus(applicable.getOrDefault(false, List.of())));
         return inTransaction(request, table -> {
             var current = lock(table, operation.id());
             if (!current.equals(operation)) {
                 return new Step(current, 0); // Another request has made this step in the meantime.
             }
-            var updated = current.afterSelecting(countStatuses(selected), countStatuses(skipped), next);
-            table.addSignals(updated, selected.reversed());
+            var updated = current.afterSelecting(added, skipped, found.next());
+            for (var matches : selected) {
+                table.addSignals(updated, matches);
+            }
             table.save(updated);
-            return new Step(updated, selected.size());
+            return new Step(updated, added.total());
         });
     }
 
@@ -144,8 +145,9 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         var skipped = new SignalUpdates(table.connection(), group)
                 .changeIfUnchanged(request.change(), signals, request.command());
         long lastArrival =
-                signals.stream().mapToLong(SignalState::arrival).max().orElse(operation.nextArrival());
-        var updated = operation.afterChanging(countStatuses(signals), skipped, lastArrival);
+                signals.stream().mapToLong(SelectedSignal::arrival).max().orElse(operation.nextArrival());
+        var updated = operation.afterChanging(
+                StatusCounts.of(signals.stream().map(SelectedSignal::status)), skipped, lastArrival);
 
         // If the response to the last batch is lost, the caller repeats its command, and a new replay would deliver
         // everything once more. A replay therefore finishes only when the caller shows that it has seen that response.
@@ -175,10 +177,6 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
 
     private static Operation lock(OperationTable table, UUID id) throws SQLException {
         return table.lock(id).orElseThrow(UnknownOperationException::new);
-    }
-
-    private static StatusCounts countStatuses(List<SignalState> signals) {
-        return StatusCounts.of(signals.stream().map(SignalState::status));
     }
 
     private <T> T inTransaction(BulkRequest request, FailableFunction<OperationTable, T, SQLException> work)

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
-import io.incumbent.webhook.search.SignalState;
+import io.incumbent.webhook.search.Matches;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -97,17 +97,13 @@ record OperationTable(Connection connection, String group, SignalChange change) 
                 .execute(connection);
     }
 
-    void addSignals(Operation operation, List<SignalState> signals) throws SQLException {
+    void addSignals(Operation operation, Matches matches) throws SQLException {
         ADD_SIGNALS
                 .with("id", operation.id())
-                .with(
-                        "arrivals",
-                        signals.stream().mapToLong(SignalState::arrival).toArray())
-                .with("signals", signals.stream().map(SignalState::signal).toArray(UUID[]::new))
-                .with(
-                        "attempts",
-                        signals.stream().mapToInt(SignalState::attempt).toArray())
-                .with("statuses", signals.stream().map(SignalState::status).toArray(String[]::new))
+                .with("status", matches.status())
+                .with("arrivals", matches.arrivals())
+                .with("signals", matches.signals())
+                .with("attempts", matches.attempts())
                 .execute(connection);
     }
 
@@ -119,12 +115,12 @@ record OperationTable(Connection connection, String group, SignalChange change) 
     }
 
     /** Removes and returns the selected signals that arrived first. */
-    List<SignalState> takeSignals(Operation operation, int limit) throws SQLException {
+    List<SelectedSignal> takeSignals(Operation operation, int limit) throws SQLException {
         return TAKE_SIGNALS
                 .with("id", operation.id())
                 .with("next_arrival", operation.nextArrival())
                 .with("limit", limit)
-                .query(connection, SignalState::fromRow);
+                .query(connection, SelectedSignal::fromRow);
     }
 
     private SqlStatement scoped(SqlStatement statement) {

@@ -3,7 +3,6 @@ package io.incumbent.webhook.operations;
 import static java.util.function.Predicate.not;
 
 import io.incumbent.platform.database.sql.SqlStatement;
-import io.incumbent.webhook.search.SignalState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -42,17 +41,17 @@ record SignalUpdates(Connection connection, String group) {
     }
 
     /** Changes the signals that are still in the given state, and returns the current statuses of the others. */
-    StatusCounts changeIfUnchanged(SignalChange change, List<SignalState> signals, QueueCommand command)
+    StatusCounts changeIfUnchanged(SignalChange change, List<SelectedSignal> signals, QueueCommand command)
             throws SQLException {
         var unchanged = Set.copyOf(LOCK_UNCHANGED
-                .with("signals", signals.stream().map(SignalState::signal).toArray(UUID[]::new))
-                .with("statuses", signals.stream().map(SignalState::status).toArray(String[]::new))
+                .with("signals", signals.stream().map(SelectedSignal::signal).toArray(UUID[]::new))
+                .with("statuses", signals.stream().map(SelectedSignal::status).toArray(String[]::new))
                 .with(
                         "attempts",
-                        signals.stream().mapToInt(SignalState::attempt).toArray())
+                        signals.stream().mapToInt(SelectedSignal::attempt).toArray())
                 .query(connection, row -> row.getObject("signal", UUID.class)));
         change(change, command, unchanged.toArray(UUID[]::new));
-        var others = signals.stream().map(SignalState::signal).filter(not(unchanged::contains));
+        var others = signals.stream().map(SelectedSignal::signal).filter(not(unchanged::contains));
         return StatusCounts.of(
                 SELECT_STATUSES
                         .with("signals", others.toArray(UUID[]::new))

@@ -19,22 +19,23 @@ final class EventTypes {
     private static final SqlStatement SELECT =
             SqlStatement.load("webhook/search.sql", "select_event_types").uncached();
 
-    /** One place in which the signals of a source can have their type: either a header or a path in the body. */
-    private record Place(
+    /** A location of a source's event type, in the form that the statement needs: either a header or a body path. */
+    private record TypeLocation(
             String source,
             @Nullable String header,
             @Nullable String path) {}
 
-    private final List<Place> places = new ArrayList<>();
+    private final List<TypeLocation> locations = new ArrayList<>();
 
     EventTypes(Map<String, Source> sources) {
-        sources.forEach((name, source) -> source.eventType().forEach(location -> places.add(place(name, location))));
+        sources.forEach(
+                (name, source) -> source.eventType().forEach(location -> locations.add(convert(name, location))));
     }
 
-    private static Place place(String source, Location location) {
+    private static TypeLocation convert(String source, Location location) {
         return switch (location) {
-            case Location.Header(var name) -> new Place(source, name.toLowerCase(Locale.ROOT), null);
-            case Location.BodyField(var pointer) -> new Place(source, null, BodyCondition.toPath(pointer));
+            case Location.Header(var name) -> new TypeLocation(source, name.toLowerCase(Locale.ROOT), null);
+            case Location.BodyField(var pointer) -> new TypeLocation(source, null, BodyCondition.toPath(pointer));
             case Location.QueryParameter _ -> throw new IllegalArgumentException("not a header or a body field");
         };
     }
@@ -42,11 +43,11 @@ final class EventTypes {
     /** Returns the event types by signal ID. Signals without a type are omitted. */
     Map<UUID, String> read(QueryRunner runner, UUID... signals) {
         var types = new HashMap<UUID, String>();
-        if (!places.isEmpty() && signals.length > 0) {
+        if (!locations.isEmpty() && signals.length > 0) {
             var query = SELECT.with("signals", signals)
-                    .with("sources", Sql.column(places, String[]::new, Place::source))
-                    .with("headers", Sql.column(places, String[]::new, Place::header))
-                    .with("paths", Sql.column(places, String[]::new, Place::path));
+                    .with("sources", Sql.column(locations, String[]::new, TypeLocation::source))
+                    .with("headers", Sql.column(locations, String[]::new, TypeLocation::header))
+                    .with("paths", Sql.column(locations, String[]::new, TypeLocation::path));
             runner.query(
                             query,
                             row -> Map.entry(row.getObject("id", UUID.class), Sql.optionalString(row, "event_type")))

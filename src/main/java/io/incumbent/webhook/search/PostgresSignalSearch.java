@@ -15,12 +15,10 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -52,20 +50,20 @@ public class PostgresSignalSearch implements SignalSearch {
 
     @Override
     public Page find(SignalFilter filter, Optional<UUID> cursor, int limit) {
-        var ids = new ArrayList<UUID>();
-        var next = scan.scan(filter, cursor, limit, match -> ids.add(match.signal()));
+        var found = scan.find(filter, cursor, limit);
+        var ids = found.matches().stream().flatMap(Matches::ids).toList();
         // A signal may have changed its status since the scan has found it.
         var signals = entries(ids).stream()
                 .filter(entry -> filter.status().isEmpty() || filter.status().equals(DeliveryStatus.of(entry.status())))
                 .toList();
-        return new Page(signals, next);
+        return new Page(signals, found.next());
     }
 
     @Override
     public Count count(SignalFilter filter, Optional<UUID> cursor) {
-        var statuses = new TreeMap<String, Long>();
-        var next = scan.scan(filter, cursor, Integer.MAX_VALUE, match -> statuses.merge(match.status(), 1L, Long::sum));
-        return new Count(statuses.values().stream().mapToLong(Long::longValue).sum(), statuses, next);
+        var found = scan.count(filter, cursor);
+        var statuses = Matches.countByStatus(found.matches());
+        return new Count(statuses.values().stream().mapToLong(Long::longValue).sum(), statuses, found.next());
     }
 
     @Override

@@ -4,15 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.time.Ticker;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /**
  * Finds the signals that match a filter, newest first. A scan is a series of short statements, so it holds neither a
@@ -38,43 +41,62 @@ public class SignalScan {
     private static final SqlStatement SELECT_CANDIDATES =
             SqlStatement.load(FILE, "select_candidates").uncached();
 
-    /** @param evaluated false if the statement's time was up before it reached this signal */
-    private record Row(SignalState state, boolean evaluated) {}
+    /**
+     * A part of the matches. It can have fewer than were requested, or none, although more exist.
+     *
+     * @param next the ID below which the scan continues, or empty if it has reached the end
+     */
+    public record Result(List<Matches> matches, Optional<UUID> next) {}
+
+    /** @param next the newest signal that the statement has left to the next one */
+    private record Row(Matches matches, Optional<UUID> next) {}
 
     private final QueryRunner runner;
     private final Ticker ticker;
+    private final Duration statementTimeLimit;
 
+    @Inject
     public SignalScan(QueryRunner runner, Ticker ticker) {
+        this(runner, ticker, STATEMENT_TIME_LIMIT);
+    }
+
+    SignalScan(QueryRunner runner, Ticker ticker, Duration statementTimeLimit) {
         this.runner = runner;
         this.ticker = ticker;
+        this.statementTimeLimit = statementTimeLimit;
     }
 
     /**
-     * Passes up to {@code limit} matches to the consumer. It can find fewer, or none, although more exist.
+     * Finds up to {@code limit} matches.
      *
-     * @param before the result of the previous call, or empty to start with the newest signal
-     * @return the ID below which the scan continues, or empty if it has reached the end
+     * @param before the cursor from the previous result, or empty to start with the newest signal
      * @throws DatabaseUnavailableException if the database does not respond
      */
-    public Optional<UUID> scan(SignalFilter filter, Optional<UUID> before, int limit, Consumer<SignalState> matches) {
+    public Result find(SignalFilter filter, Optional<UUID> before, int limit) {
+        return scan(statement(filter).with("lists_signals", true), before, limit);
+    }
+
+    /** Like {@link #find}, but only counts the matches. */
+    Result count(SignalFilter filter, Optional<UUID> before) {
+        return scan(statement(filter).with("lists_signals", false), before, Long.MAX_VALUE);
+    }
+
+    private Result scan(SqlStatement statement, Optional<UUID> before, long limit) {
         long startNanos = ticker.nanos();
-        var candidates = findCandidates(filter);
+        var matches = new ArrayList<Matches>();
         var position = before;
-        int remaining = limit;
+        long remaining = limit;
         do {
-            // The additional row shows whether there are more.
-            int maxRows = Math.min(remaining, MAX_ROWS_PER_STATEMENT) + 1;
-            var rows = runner.query(statement(filter, candidates, position, maxRows), SignalScan::readRow);
-            var found =
-                    rows.stream().limit(maxRows - 1).takeWhile(Row::evaluated).toList();
-            found.forEach(row -> matches.accept(row.state()));
-            if (found.size() == rows.size()) {
-                return Optional.empty();
+            var query = statement.with("before", position).with("limit", Math.min(remaining, MAX_ROWS_PER_STATEMENT));
+            for (var row : runner.query(query, SignalScan::readRow)) {
+                position = row.next().map(SignalScan::justAbove);
+                remaining -= row.matches().count();
+                if (row.matches().count() > 0) {
+                    matches.add(row.matches());
+                }
             }
-            remaining -= found.size();
-            position = Optional.of(justAbove(rows.get(found.size()).state().signal()));
-        } while (remaining > 0 && ticker.nanos() - startNanos < CALL_TIME_LIMIT.toNanos());
-        return position;
+        } while (position.isPresent() && remaining > 0 && ticker.nanos() - startNanos < CALL_TIME_LIMIT.toNanos());
+        return new Result(matches, position);
     }
 
     /** The variant bits of a signal ID keep the addition from overflowing. */
@@ -95,14 +117,12 @@ public class SignalScan {
         return runner.query(query, SignalScan::readCandidates).getFirst();
     }
 
-    private SqlStatement statement(SignalFilter filter, Optional<UUID[]> candidates, Optional<UUID> before, int limit) {
+    private SqlStatement statement(SignalFilter filter) {
         var headers = filter.headers();
         var body = filter.body();
         return SCAN.with("group_name", runner.group())
-                .with("before", before)
-                .with("candidates", candidates)
-                .with("limit", limit)
-                .with("time_limit_ms", STATEMENT_TIME_LIMIT)
+                .with("candidates", findCandidates(filter))
+                .with("time_limit_ms", statementTimeLimit)
                 .with("status", filter.status().map(Enum::name))
                 .with("source", filter.source())
                 .with("key", filter.key())
@@ -145,6 +165,12 @@ public class SignalScan {
     }
 
     private static Row readRow(ResultSet row) throws SQLException {
-        return new Row(SignalState.fromRow(row), row.getBoolean("matches"));
+        var matches = new Matches(
+                Sql.optionalString(row, "status").orElse(""),
+                row.getLong("count"),
+                Sql.optionalString(row, "signals").orElse(""),
+                Sql.optionalString(row, "attempts").orElse(""),
+                Sql.optionalString(row, "arrivals").orElse(""));
+        return new Row(matches, Optional.ofNullable(row.getObject("next", UUID.class)));
     }
 }

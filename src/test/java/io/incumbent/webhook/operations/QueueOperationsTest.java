@@ -311,6 +311,30 @@ class QueueOperationsTest {
                 .containsExactly("3");
     }
 
+    @Test
+    void concurrentOperationsShareTheSignalsThatBothSelected() throws Exception {
+        int signals = 2 * BATCH_SIZE + 1;
+        queue.insertSignals(signals);
+        completeAll();
+        var confirmations = new ArrayList<Callable<Batch>>();
+        for (int i = 0; i < 4; i++) {
+            var request = request(REPLAY, true, "operator " + i);
+            var preview = client.finish(request);
+            confirmations.add(() -> client.confirm(request, preview));
+        }
+
+        long changed = 0;
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var result : threads.invokeAll(confirmations)) {
+                assertThat(result.get().total() + result.get().left().total()).isEqualTo(signals);
+                changed += result.get().total();
+            }
+        }
+
+        assertThat(changed).isEqualTo(signals);
+        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
+    }
+
     private static ExpectedState expected(String status, int attempt) {
         return new ExpectedState(Optional.of(status), Optional.of(attempt));
     }

@@ -29,6 +29,7 @@ import io.quarkus.test.junit.TestProfile;
 import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,6 +46,8 @@ import org.eclipse.microprofile.config.ConfigProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests querying and manually retrying signals against a real PostgreSQL server. */
 @QuarkusTest
@@ -324,27 +327,49 @@ class SignalSearchTest {
                 .containsExactly("push", "invoice.paid", "1, a", "none");
     }
 
-    /** Parsing these bodies takes many times as long as one statement may run. */
+    /** A statement evaluates one signal even if it has no time, so a search always makes progress. */
     @Test
-    void searchOfLargeBodiesContinuesWhereItsTimeWasUp() {
+    void searchContinuesWhereItsTimeWasUp() {
         var expected = new ArrayList<UUID>();
-        for (int i = 0; i < 40; i++) {
+        for (int i = 0; i < 10; i++) {
             expected.addFirst(insertSignal("shop", "COMPLETED", 1));
+            insertSignal("shop", "DEAD", 1);
         }
-        PostgresServer.execute(
-                url, "UPDATE signals SET body = convert_to('[' || repeat('0,', 200000) || '1]', 'UTF8')");
         var clock = new AtomicLong();
         var scan = new SignalScan(
                 new QueryRunner(pool, identity, config, 1),
-                () -> clock.addAndGet(Duration.ofMinutes(1).toNanos()));
-        var found = new ArrayList<UUID>();
+                () -> clock.addAndGet(Duration.ofMinutes(1).toNanos()),
+                Duration.ZERO);
+        var results = new ArrayList<SignalScan.Result>();
 
         var cursor = Optional.<UUID>empty();
         do {
-            cursor = scan.scan(filter("where=/200000=1"), cursor, 1000, match -> found.add(match.signal()));
+            results.add(scan.find(filter("status=COMPLETED", "where=/n=1.5"), cursor, 1000));
+            cursor = results.getLast().next();
         } while (cursor.isPresent());
 
-        assertThat(found).isEqualTo(expected);
+        assertThat(results).hasSize(20);
+        assertThat(results.stream().flatMap(it -> it.matches().stream()).flatMap(Matches::ids))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"completedAfter, 2 3", "completedBefore, 1", "attemptedBefore, 0 1 1", "changedBefore, 0 1 1"})
+    void rangeOfTimeIncludesItsStartAndExcludesItsEnd(String criterion, String expected) {
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            insertSignal("shop", "COMPLETED", attempt);
+            insertSignal("shop", "DEAD", attempt);
+        }
+        insertSignal("shop", "QUEUED", 0);
+        // The attempt number is the second in which the attempt was made.
+        PostgresServer.execute(url, "UPDATE signals SET received_at = 'epoch'", """
+                UPDATE deliveries SET claimed_at = to_timestamp(nullif(attempt, 0)),
+                                      finished_at = to_timestamp(nullif(attempt, 0))""");
+
+        var found = find(criterion + "=" + Instant.ofEpochSecond(2));
+
+        assertThat(found.stream().map(it -> String.valueOf(it.attempt())).sorted())
+                .containsExactly(expected.split(" "));
     }
 
     private List<String> recentlyRetriedIds() throws SQLException {
