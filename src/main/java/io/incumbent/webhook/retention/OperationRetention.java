@@ -1,11 +1,8 @@
 package io.incumbent.webhook.retention;
 
-import io.incumbent.election.FenceException;
 import io.incumbent.election.Leadership;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.sql.SqlStatement;
-import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.RetentionJob;
 import io.incumbent.platform.loop.StopCheck;
 import jakarta.inject.Singleton;
@@ -15,12 +12,8 @@ import java.time.Duration;
 @Singleton
 final class OperationRetention implements RetentionJob {
 
-    private static final Log LOG = Log.of(OperationRetention.class);
-
     private static final SqlStatement DELETE_BATCH =
             SqlStatement.load("webhook/bulk_operations.sql", "delete_expired").uncached();
-
-    private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final Leadership leadership;
     private final String group;
@@ -42,26 +35,14 @@ final class OperationRetention implements RetentionJob {
 
     @Override
     public void run(StopCheck stopCheck) throws InterruptedException {
-        boolean mayHaveMore = deleteBatch();
-        while (mayHaveMore && !stopCheck.awaitStop(PAUSE)) {
-            mayHaveMore = deleteBatch();
-        }
-    }
-
-    /** Returns false if nothing has expired, or if the rest is left to the next run. */
-    private boolean deleteBatch() {
-        if (leadership.term().isEmpty()) {
-            return false;
-        }
         var statement = DELETE_BATCH.with("group_name", group).with("limit", Retention.MAX_BATCH_SIZE);
-        try {
-            return leadership
-                    .runFenced((connection, _) -> statement.queryOne(connection, row -> row.getBoolean(1)))
-                    .committed()
-                    .orElse(false);
-        } catch (FenceException | PoolExhaustedException e) {
-            LOG.debug("failed to delete expired bulk operations", e);
-            return false;
-        }
+        // The statement needs no position. It only returns whether anything had expired.
+        new FencedBatches(leadership, name())
+                .run(
+                        stopCheck,
+                        true,
+                        (connection, _) -> statement
+                                .queryFirst(connection, row -> row.getBoolean(1))
+                                .filter(found -> found));
     }
 }

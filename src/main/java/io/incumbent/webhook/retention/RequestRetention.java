@@ -1,19 +1,15 @@
 package io.incumbent.webhook.retention;
 
-import io.incumbent.election.FenceException;
 import io.incumbent.election.Leadership;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
-import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.RetentionJob;
 import io.incumbent.platform.loop.StopCheck;
 import io.incumbent.webhook.intake.SignalsConfig;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import org.apache.commons.lang3.compare.ComparableUtils;
 
 /**
@@ -23,15 +19,11 @@ import org.apache.commons.lang3.compare.ComparableUtils;
 @Singleton
 final class RequestRetention implements RetentionJob {
 
-    private static final Log LOG = Log.of(RequestRetention.class);
-
     private static final SqlStatement DELETE_BATCH =
             SqlStatement.load("webhook/maintenance.sql", "delete_expired_requests");
 
     /** However short the retention is, the records must outlast a resend, a buffered copy and a late confirmation. */
     private static final Duration MIN_RETENTION = Duration.ofHours(1);
-
-    private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final Leadership leadership;
     private final String group;
@@ -55,31 +47,16 @@ final class RequestRetention implements RetentionJob {
 
     @Override
     public void run(StopCheck stopCheck) throws InterruptedException {
-        var next = deleteBatch(Instant.EPOCH);
-        while (next.isPresent() && !stopCheck.awaitStop(PAUSE)) {
-            next = deleteBatch(next.get());
-        }
-    }
-
-    /** Returns the time of arrival after which to continue, or empty if the rest is left to the next run. */
-    private Optional<Instant> deleteBatch(Instant after) {
-        if (leadership.term().isEmpty()) {
-            return Optional.empty();
-        }
         var statement = DELETE_BATCH
                 .with("group_name", group)
-                .with("after", after)
                 .with("retention_ms", retention)
                 .with("limit", Retention.MAX_BATCH_SIZE);
-        try {
-            return leadership
-                    .runFenced((connection, _) ->
-                            statement.queryFirst(connection, row -> Sql.instant(row, "last_scanned")))
-                    .committed()
-                    .orElse(Optional.empty());
-        } catch (FenceException | PoolExhaustedException e) {
-            LOG.debug("failed to delete requests past their retention period", e);
-            return Optional.empty();
-        }
+        new FencedBatches(leadership, name())
+                .run(
+                        stopCheck,
+                        Instant.EPOCH,
+                        (connection, after) -> statement
+                                .with("after", after)
+                                .queryFirst(connection, row -> Sql.instant(row, "last_scanned")));
     }
 }
