@@ -18,13 +18,10 @@ import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.cli.syntax.Invocation;
 import io.incumbent.cli.syntax.Options;
 import io.incumbent.election.OperatorAction;
-import io.incumbent.platform.auth.TokenLine;
-import io.incumbent.platform.config.TextFile;
 import io.incumbent.platform.logging.LogText;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -71,7 +68,7 @@ public final class ApiClient implements ElectionSource {
                     ? InstanceTls.forLocalInstance(urls.getFirst())
                     : InstanceTls.verifying(urls, ca);
             var http = new HttpConnector(REQUEST_TIMEOUT, tls);
-            var token = readToken(invocation);
+            var token = TokenFile.read(invocation);
             var group = isLocal ? LocalInstance.group() : invocation.group();
             return urls.stream()
                     .map(url -> new ApiClient(url, http, token, group))
@@ -272,44 +269,5 @@ public final class ApiClient implements ElectionSource {
             throw invocation.usageError(
                     "Invalid --url '%s'. %s".formatted(LogText.withoutParameters(text), e.getMessage()));
         }
-    }
-
-    /** Without {@code --token-file}, uses the local instance's token file if that is readable, as it is in the pod. */
-    private static Optional<String> readToken(Invocation invocation) {
-        var specified = invocation.option(Options.TOKEN_FILE, Path.class);
-        if (specified.isPresent()) {
-            return Optional.of(requireFirstToken(invocation, specified.get()));
-        }
-        // Like a running instance, skip the invalid lines in the instance's own file.
-        return LocalInstance.setting("incumbent.access.operators-file")
-                .map(Path::of)
-                .filter(Files::isReadable)
-                .flatMap(file -> readLines(invocation, file).stream()
-                        .filter(line -> line.problem().isEmpty())
-                        .findFirst())
-                .map(TokenLine::token);
-    }
-
-    private static String requireFirstToken(Invocation invocation, Path file) {
-        var lines = readLines(invocation, file);
-        var problem = lines.isEmpty()
-                ? Optional.of("the file contains no tokens")
-                : lines.getFirst().problem();
-        if (problem.isPresent()) {
-            throw unreadable(invocation, file, problem.get());
-        }
-        return lines.getFirst().token();
-    }
-
-    private static List<TokenLine> readLines(Invocation invocation, Path file) {
-        try {
-            return TokenLine.readAll(file);
-        } catch (IOException e) {
-            throw unreadable(invocation, file, TextFile.describe(e));
-        }
-    }
-
-    private static RuntimeException unreadable(Invocation invocation, Path file, String problem) {
-        return invocation.usageError("Cannot read the token file %s (%s)".formatted(file, problem));
     }
 }
