@@ -46,7 +46,9 @@ public final class SelectionBench {
               FROM input""";
 
     private static final String PLAIN_SQL =
-            "SELECT count(*) FROM signals WHERE convert_from(body, 'UTF8')::jsonb #> '{data,object,%s}' = '%s'";
+            "SELECT count(*) FROM signals WHERE convert_from(body, 'UTF8')::jsonb #> '{%s}' = '%s'";
+
+    private static final String FULL_PLAIN_SQL = PLAIN_SQL.formatted("type", "\"invoice.paid\"");
 
     private static final String STRING_SEARCH = "signals --count --where /data/object/customer=cus_00007";
     private static final String NUMBER_SEARCH = "signals --count --where /data/object/amount=7";
@@ -65,6 +67,7 @@ public final class SelectionBench {
             NUMBER_SEARCH,
             FULL_SEARCH,
             NUMBER_SEARCH + " --received-after 1d",
+            "signals --count --received-after 1h",
             "retry --status dead --dry-run",
             "retry --status dead --received-after 1d",
             "retry --status completed --received-after 1d",
@@ -105,34 +108,38 @@ public final class SelectionBench {
         environment.put("INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString());
         try (var instance = BenchInstance.start(processes, environment, BenchInstance.chartCommand())) {
             PostgresServer.execute(url, FILL.formatted(signals), "VACUUM ANALYZE", "CHECKPOINT");
-            time("plain SQL for the customer", () -> query(url, PLAIN_SQL.formatted("customer", "\"cus_00007\"")));
-            time("plain SQL for the amount", () -> query(url, PLAIN_SQL.formatted("amount", "7")));
-            var withoutWorkers = url + "?options=-c%20max_parallel_workers_per_gather=0";
             time(
-                    "plain SQL for the amount, in one process",
-                    () -> query(withoutWorkers, PLAIN_SQL.formatted("amount", "7")));
+                    "plain SQL for the customer",
+                    () -> query(url, PLAIN_SQL.formatted("data,object,customer", "\"cus_00007\"")));
+            time("plain SQL for the amount", () -> query(url, PLAIN_SQL.formatted("data,object,amount", "7")));
+            time("plain SQL for the type", () -> query(url, FULL_PLAIN_SQL));
+            var withoutWorkers = url + "?options=-c%20max_parallel_workers_per_gather=0";
+            time("plain SQL for the type, in one process", () -> query(withoutWorkers, FULL_PLAIN_SQL));
             for (var command : COMMANDS) {
                 time(command, () -> run(instance, command));
             }
             record("peak RSS of the instance (MB)", peakMegabytes(instance.process()));
-            measureIngestion(instance);
+            // The changes would otherwise be vacuumed and written during the next measurements.
+            PostgresServer.execute(url, "VACUUM", "CHECKPOINT");
+            record("p99 of ingestion (ms)", ingestionMillis(instance));
+            measureIngestion(instance, "a search", () -> run(instance, FULL_SEARCH));
+            measureIngestion(instance, "plain SQL", () -> query(url, FULL_PLAIN_SQL));
             record("terms", Double.parseDouble(query(url, "SELECT count(*) FROM leadership_history")));
         }
     }
 
-    /** Compares the latency of one sender, without and with a search that has to parse every body. */
-    private void measureIngestion(BenchInstance instance) throws Exception {
-        record("p99 of ingestion (ms)", ingestionMillis(instance));
+    /** Measures the latency of one sender during a search that has to parse every body. */
+    private void measureIngestion(BenchInstance instance, String name, Callable<String> search) throws Exception {
         var ingestion = CompletableFuture.supplyAsync(() -> ingestionMillis(instance));
         while (!ingestion.isDone()) {
-            run(instance, FULL_SEARCH);
+            search.call();
         }
-        record("p99 of ingestion during a search (ms)", ingestion.join());
+        record("p99 of ingestion during " + name + " (ms)", ingestion.join());
     }
 
     private static double ingestionMillis(BenchInstance instance) {
         try {
-            var result = new SignalLoad(instance.port(), Optional.empty()).run(1, 3);
+            var result = new SignalLoad(instance.port(), Optional.empty()).run(1, 5);
             return result.micros().getValueAtPercentile(99) / 1000.0;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
