@@ -59,7 +59,9 @@ export function BulkDialog({
   const progress = `${changed}, ${formatNumber(pending)} remaining.`;
   const [message, buttonLabel] = {
     selecting: [!error && `Counting… ${formatNumber(pending)} so far.`],
-    selected: pending ? ["", `${change.verb} ${pluralize(pending, "signal")}`] : ["No signals to change."],
+    selected: pending
+      ? ["", `${change.verb} ${pluralize(pending, "signal")}`]
+      : ["No signals to change.", continuedFrom && "Finish that operation"],
     running: [`${progress} Closing this dialog stops the operation.`, "Stop"],
     stopped: [`Stopped: ${progress}`, "Continue"],
     finished: [`Finished: ${changed}.`, "Done"],

@@ -6,7 +6,7 @@ import {isPaused, pauseSource} from "./pauses";
 import {changeSignal, type Permissions, signalChanges} from "./signal-changes";
 import {SignalBody} from "./signal-body";
 import {StatusPill} from "./signal-status";
-import {formatDeliveryResult, formatSeconds, formatTime, pluralize} from "./text";
+import {formatSeconds, formatTime, pluralize} from "./text";
 
 const OUTCOME_LABELS: Record<string, string> = {
   processing: "In progress",
@@ -61,7 +61,7 @@ function Details({signal, pauses, permissions, now}: Context & {signal: SignalDe
       {signal.attempts.toReversed().map(attempt => (
         <p>
           <span class="dim">{formatTime(attempt.from)}</span> {OUTCOME_LABELS[attempt.outcome] ?? attempt.outcome}
-          {attempt.detail && `: ${formatDeliveryResult(attempt.detail)}`}
+          {attempt.detail && `: ${attempt.detail}`}
         </p>
       ))}
     </>

@@ -4,7 +4,7 @@ import {navigate} from "./route";
 import {useSignalCount, useSignalPage} from "./signal-search";
 import {type SignalRoute, signalsUrl, toQuery} from "./signal-selection";
 import {StatusPill} from "./signal-status";
-import {formatDeliveryResult, formatNumber, formatTime} from "./text";
+import {formatNumber, formatTime} from "./text";
 
 const Row = ({signal, url}: {signal: Signal; url: string}) => (
   <tr>
@@ -16,7 +16,7 @@ const Row = ({signal, url}: {signal: Signal; url: string}) => (
     </td>
     <td data-label="Source">{signal.source}</td>
     <td data-label="Event type">{signal.eventType}</td>
-    <td data-label="Error">{signal.status !== "COMPLETED" && signal.detail && formatDeliveryResult(signal.detail)}</td>
+    <td data-label="Error">{signal.status !== "COMPLETED" && signal.detail}</td>
     <td data-label="Received">{formatTime(signal.receivedAt)}</td>
   </tr>
 );

@@ -38,8 +38,5 @@ export function formatTime(timestamp: string | number): string {
   return (isToday ? "" : `${formatDate(time)}, `) + time.toLocaleTimeString("en-GB");
 }
 
-/** Labels a leading status code in the result of a delivery attempt, such as "500" or "422: invalid order". */
-export const formatDeliveryResult = (detail: string) => detail.replace(/^[1-5]\d\d(?=:|$)/, "HTTP $&");
-
 /** The maximum of a date and time field. Without one, browsers accept years with six digits. */
 export const MAX_TIME = "9999-12-30T00:00";

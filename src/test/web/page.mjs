@@ -283,7 +283,7 @@ try {
   await page.getByRole("combobox", {name: "Source"}).fill("tradingview");
   await button(page, "Search").click();
   await expectText(page.getByRole("row", {name: "order-21"}), "connection refused");
-  await expectText(page.getByRole("row", {name: "order-17"}), "HTTP 422: the account is closed");
+  await expectText(page.getByRole("row", {name: "order-17"}), "422: the account is closed");
   assert.equal(
     await page.getByRole("button", {name: /Pause|Step down|Make leader|Cordon|Retry|Replay|Delete/}).count(),
     0,

@@ -1371,7 +1371,8 @@ paths:
         Records the matching signals, and then queues them for another delivery in their order of arrival. A signal
         whose status or attempt has changed in between is left unchanged. Each request performs one step, so repeat it
         with `cursor` set to `next` until `next` is null. A request without a cursor continues an unfinished replay of
-        the last 24 hours that had the same `name` and `source`, and handles only the rest of its selection.
+        the last 24 hours that had the same `name` and `source`, and handles only the rest of its selection. A replay
+        is unfinished until `next` has been null, even if it has queued all of its signals.
       operationId: replaySignals
       parameters: [{$ref: "#/components/parameters/BulkOperationKey"}]
       security: [{token: []}]
@@ -3638,7 +3639,7 @@ components:
       in: header
       description: >-
         A value that is unique to this operation. It makes the first request safe to repeat after a lost response. A
-        request with a `cursor` is always safe to repeat.
+        request with a `cursor` is always safe to repeat. The key is rejected if it is reused with other filters.
       schema: {type: string}
     Instance:
       name: instance

@@ -12,18 +12,21 @@ SELECT id FROM signal_operations
  WHERE group_name = :group_name AND action = :action AND :key::text = ANY (idempotency_keys);
 
 -- name: select_unfinished
--- Prefers an operation that has begun to change signals.
+-- Without a key, finds only an operation that has begun to change signals.
 SELECT id FROM signal_operations
- WHERE group_name = :group_name AND action = :action AND name_digest = :name_digest
-   AND phase IN ('SELECTING', 'CHANGING') AND expires_at > clock_timestamp()
+ WHERE group_name = :group_name AND action = :action AND name_digest = :name_digest AND expires_at > clock_timestamp()
+   AND CASE WHEN :key::text IS NULL THEN phase = 'CHANGING'
+            ELSE phase IN ('SELECTING', 'CHANGING') AND :key = ANY (idempotency_keys) END
  ORDER BY phase = 'CHANGING' DESC, started_at DESC LIMIT 1;
 
 -- name: insert
-INSERT INTO signal_operations (id, group_name, action, signal_filter, started_at, expires_at)
-VALUES (:id, :group_name, :action, :filter, :started_at, clock_timestamp() + :lifetime_ms * interval '1 ms');
+INSERT INTO signal_operations (id, group_name, action, signal_filter, idempotency_keys, predecessor, started_at,
+                               expires_at)
+VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL), :predecessor::uuid, :started_at,
+        clock_timestamp() + :lifetime_ms * interval '1 ms');
 
--- name: add_key
-UPDATE signal_operations SET idempotency_keys = idempotency_keys || :key::text WHERE id = :id;
+-- name: remove_name
+UPDATE signal_operations SET name_digest = NULL WHERE id = :id;
 
 -- name: make_resumable
 UPDATE signal_operations
@@ -32,7 +35,8 @@ UPDATE signal_operations
 
 -- name: lock
 -- The lock makes a repeated request wait for the original one, which may still be running.
-SELECT id, signal_filter, started_at, phase, scan_before, next_arrival, pending, changed, unchanged, command
+SELECT id, signal_filter, predecessor, started_at, phase, scan_before, next_arrival, pending, changed, unchanged,
+       command
   FROM signal_operations
  WHERE id = :id AND group_name = :group_name AND action = :action AND expires_at > clock_timestamp()
    FOR UPDATE;

@@ -17,7 +17,11 @@ WITH body_conditions AS MATERIALIZED (
 found AS MATERIALIZED (SELECT * FROM (
     SELECT d.signal, d.status, d.attempt, d.arrival,
            CASE WHEN clock_timestamp() <= (SELECT clock_timestamp() + :time_limit_ms * interval '1 ms') THEN (
-               d.group_name = :group_name
+               -- An operation that continues another one takes over its remaining signals, unless they have changed.
+               :predecessor::uuid IS NOT NULL AND (
+                    SELECT r.status = d.status AND r.attempt = d.attempt FROM selected_signals r
+                     WHERE r.operation = :predecessor AND r.arrival = d.arrival AND r.signal = d.signal)
+               OR :applies_filter AND d.group_name = :group_name
                AND (:status::text IS NULL OR d.status = :status)
                AND (:source::text IS NULL OR d.source = :source)
                AND (:error::text IS NULL OR strpos(coalesce(d.detail, ''), :error) > 0)
@@ -93,6 +97,7 @@ waiting AS MATERIALIZED (
       WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND ordering_key IS NOT NULL
       ORDER BY source, ordering_key, arrival LIMIT :too_many))
 SELECT CASE
+    WHEN :id::uuid IS NOT NULL THEN ARRAY[:id::uuid]
     -- The index is ordered by source and then by key, so this takes one lookup per source. A group has few sources.
     WHEN :key::text IS NOT NULL THEN ARRAY(
          SELECT s.id FROM sources CROSS JOIN LATERAL (

@@ -84,6 +84,8 @@ class QueueCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "--key k", "--where /a=1 --yes"})
     void dryRunChangesNothing(String selection) {
+        api.respond("/signals", 200, "{\"signals\": [{\"id\": \"1\"}]}");
+
         var result = run("queue delete --dry-run " + selection);
 
         assertThat(result.out()).contains("Would delete 3 signals (3 DEAD).", "k-1");
@@ -175,6 +177,22 @@ class QueueCommandsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            retry --key k --dry-run         | Several signals have the key 'k'
+            retry 1 --status dead           | Signal 1 does not exist, or does not match
+            retry 1 --status dead --dry-run | Signal 1 does not exist, or does not match
+            """)
+    void failsUnlessItFindsTheSignalThatItNames(String line, String message) {
+        api.respond("/signals", 200, "{\"signals\": [{}, {}]}");
+        api.respond("/signals/retry", 200, "{\"total\": 0}");
+
+        var result = run(line);
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             queue pause shop                   | use --source
             queue pause --key k                | cannot be combined
             queue purge                        | Unknown action
@@ -182,7 +200,7 @@ class QueueCommandsTest {
             queue pause --dry-run              | cannot be combined
             retry --where type=x               | a JSON pointer and a value
             retry --status dead --completed-after 1h | cannot be combined
-            retry --status completed           | requires a time range
+            retry --status completed           | requires the start of a time range
             retry --status completed --received-after 1h --received-before 2h | must be earlier
             """)
     void rejectsAmbiguousCommandLine(String line, String message) {

@@ -77,7 +77,7 @@ class BulkSteps {
                 batch.pending().byStatus(),
                 left,
                 batch.next().map(BatchCursor::format),
-                batch.continued() ? Optional.of(batch.startedAt()) : Optional.empty(),
+                batch.continuedFrom(),
                 request.dryRun()
                         ? request.filter().unchangedSince(batch.startedAt()).changedBefore()
                         : Optional.empty(),

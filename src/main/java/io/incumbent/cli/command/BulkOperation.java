@@ -16,11 +16,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Runs a bulk retry or deletion one step at a time. It prints the result, and its progress on standard error. */
 record BulkOperation(SignalSelection selection, String path, Wording wording) {
+
+    static final String REPLAY_PATH = "/queue/replay";
 
     static final Wording RETRY = new Wording("retry", "queued for delivery", "retried");
     static final Wording DELETE = new Wording("delete", "deleted", "deleted");
@@ -59,26 +62,37 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
     /** Sends the request until the response has no next cursor, and returns the last response. */
     private JsonNode runSteps(ObjectNode request) {
         var key = UUID.randomUUID().toString();
-        JsonNode previous = JsonNodeFactory.instance.missingNode();
-        while (true) {
-            JsonNode batch;
-            try {
-                batch = send(request, key);
-            } catch (CommandFailure e) {
-                return onInterrupted(request, previous, e);
+        var previous = new AtomicReference<JsonNode>(JsonNodeFactory.instance.missingNode());
+        var onSignal = new Thread(() -> reportInterruption(request, previous.get()), "report-interruption");
+        Runtime.getRuntime().addShutdownHook(onSignal);
+        try {
+            while (true) {
+                var batch = send(request, key);
+                reportContinuation(batch);
+                if (previous.get().hasNonNull("continuedFrom")) { // Only the first response has this field.
+                    ((ObjectNode) batch).set("continuedFrom", previous.get().get("continuedFrom"));
+                }
+                if (!batch.hasNonNull("next")) {
+                    return batch;
+                }
+                reportProgress(previous.getAndSet(batch), batch);
+                request.set("cursor", batch.get("next"));
             }
-            if (batch.hasNonNull("continuedFrom")) {
-                invocation()
-                        .warn("Continuing the unfinished operation of %s, with the signals that it selected then."
-                                .formatted(LogText.oneLine(
-                                        batch.path("continuedFrom").asText())));
-            }
-            if (!batch.hasNonNull("next")) {
-                return batch;
-            }
-            reportProgress(previous, batch);
-            previous = batch;
-            request.set("cursor", batch.get("next"));
+        } catch (CommandFailure e) {
+            return onFailure(request, previous.get(), e);
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(onSignal);
+        }
+    }
+
+    private void reportContinuation(JsonNode batch) {
+        if (batch.hasNonNull("continuedFrom")) {
+            var message = path.equals(REPLAY_PATH)
+                    ? "Continuing the unfinished replay of %s. Only its remaining signals are selected."
+                    : "Continuing the unfinished operation of %s. Its remaining signals are included.";
+            invocation()
+                    .warn(message.formatted(
+                            LogText.oneLine(batch.path("continuedFrom").asText())));
         }
     }
 
@@ -93,26 +107,31 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
         }
     }
 
-    private JsonNode onInterrupted(ObjectNode request, JsonNode previous, CommandFailure failure) {
+    private JsonNode onFailure(ObjectNode request, JsonNode previous, CommandFailure failure) {
         boolean outcomeUnknown = failure.exitCode() == ExitCode.IN_PROGRESS;
-        if (request.has("dryRun")) {
-            throw outcomeUnknown
-                    ? new CommandFailure(
-                            ExitCode.FAILURE, "Cannot select the signals, so nothing was changed. " + failure.reason())
-                    : failure;
+        if (request.has("dryRun") && outcomeUnknown) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE, "Cannot select the signals, so nothing was changed. " + failure.reason());
         }
-        if (isLast(request.path("cursor"))) {
+        if (outcomeUnknown || !previous.isMissingNode()) {
+            reportInterruption(request, previous);
+        }
+        if (isLast(previous.path("next"))) {
+            return previous;
+        }
+        throw failure;
+    }
+
+    private void reportInterruption(ObjectNode request, JsonNode previous) {
+        if (isLast(previous.path("next"))) {
             invocation()
                     .warn("All signals are queued, but the replay may still be recorded as unfinished."
                             + " Do not repeat the command.");
-            return previous;
-        }
-        if (outcomeUnknown || !previous.isMissingNode()) {
+        } else if (!request.has("dryRun")) {
             invocation()
                     .warn("Interrupted with at least %s %s. Repeat the command to continue."
                             .formatted(count(previous.path("total").asLong()), wording.participle()));
         }
-        throw failure;
     }
 
     private static boolean isLast(JsonNode cursor) {
@@ -144,6 +163,7 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
 
     private void printPreview(JsonNode preview) {
         var pending = preview.path("pending");
+        requireNamedSignal(preview);
         var json = JsonNodeFactory.instance.objectNode().put("count", SignalFormatter.sum(pending));
         json.set("statuses", pending);
         json.set("left", preview.get("left"));
@@ -154,6 +174,7 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
     }
 
     private void printResult(JsonNode batch) {
+        requireNamedSignal(batch);
         long total = batch.path("total").asLong();
         var json = JsonNodeFactory.instance.objectNode().put(wording.field(), total);
         if (wording.equals(RETRY)) {
@@ -164,10 +185,27 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
         invocation()
                 .print(
                         json,
-                        total == 0 && left.isEmpty()
+                        matchesNothing(batch)
                                 ? "No signals match the filters." + System.lineSeparator()
                                 : "%s %s.%n".formatted(count(total), wording.participle())
                                         + SignalFormatter.left(left));
+    }
+
+    /** A command that names a signal has failed if it does not find that signal. */
+    private void requireNamedSignal(JsonNode batch) {
+        if (matchesNothing(batch) && selection.id().isPresent()) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "Signal %1$s does not exist, or does not match the filters. Run 'incumbent signals %1$s'."
+                            .formatted(LogText.oneLine(selection.id().get())));
+        }
+    }
+
+    private static boolean matchesNothing(JsonNode batch) {
+        return batch.path("total").asLong() == 0
+                && batch.path("pending").isEmpty()
+                && batch.path("left").isEmpty()
+                && !batch.hasNonNull("continuedFrom");
     }
 
     private Invocation invocation() {

@@ -82,8 +82,7 @@ public record QueueCommands(Invocation invocation, ApiClient api, InputStream in
             return ExitCode.SUCCESS;
         }
         if (!invocation.has(Options.STATUS) && !selection.namesEventsOrPeriod()) {
-            throw invocation.usageError(
-                    "Specify a signal ID or --key, or --status, --where, --header or a time range.");
+            throw invocation.usageError(SignalSelection.NO_SELECTION);
         }
         Optional<Consumer<JsonNode>> confirmation =
                 invocation.has(Options.YES) ? Optional.empty() : Optional.of(this::requireConfirmation);

@@ -101,11 +101,11 @@ public record SignalCommands(Invocation invocation, ApiClient api) {
         if (includesCompleted && !selection.namesEventsOrPeriod()) {
             throw invocation.usageError(
                     status.isEmpty()
-                            ? "Specify a signal ID or --key, or --status, --where, --header or a time range."
-                            : "Replaying completed signals requires a time range or their content."
+                            ? SignalSelection.NO_SELECTION
+                            : "Replaying completed signals requires the start of a time range, or their content."
                                     + " Add --completed-after, --received-after, --where or --header.");
         }
-        var path = includesCompleted ? "/queue/replay" : "/signals/retry";
+        var path = includesCompleted ? BulkOperation.REPLAY_PATH : "/signals/retry";
         new BulkOperation(selection, path, BulkOperation.RETRY).run(Optional.empty());
         return ExitCode.SUCCESS;
     }

@@ -43,14 +43,19 @@ record SignalSelection(Invocation invocation, ApiClient api, Optional<String> id
     static final List<String> FILTERS = Stream.concat(BULK_FILTERS.stream(), Stream.of(Options.SOURCE, Options.KEY))
             .toList();
 
+    static final String NO_SELECTION =
+            "Specify a signal ID or --key, or --status, --where, --header, --received-after or --completed-after.";
+
     private static final Pattern WORD_START = Pattern.compile("-(.)");
 
-    /** Returns the ID if the arguments name one signal, and set no further condition. */
+    /** Returns the ID if the arguments name one signal, set no further condition, and are no dry run. */
     Optional<String> single() {
-        if (invocation.has(Options.DRY_RUN) || hasAny(id.isPresent() ? FILTERS : BULK_FILTERS)) {
+        if (hasAny(id.isPresent() ? FILTERS : BULK_FILTERS)) {
             return Optional.empty();
         }
-        return id.or(() -> invocation.option(Options.KEY, String.class).map(this::findByKey));
+        // A dry run looks up the key too, so that it fails whenever the command would.
+        var named = id.or(() -> invocation.option(Options.KEY, String.class).map(this::findByKey));
+        return invocation.has(Options.DRY_RUN) ? Optional.empty() : named;
     }
 
     private String findByKey(String key) {
@@ -59,10 +64,11 @@ record SignalSelection(Invocation invocation, ApiClient api, Optional<String> id
         if (signals.size() == 1) {
             return signals.path(0).path("id").asText();
         }
+        var source = invocation.option(Options.SOURCE, String.class).map(name -> " from " + LogText.quoted(name));
         var problem = signals.isEmpty()
-                ? "No signal has the key '%s'. Run 'incumbent signals' to see the keys of recent signals."
-                : "Several signals have the key '%s'. Add --source, or use an ID from 'incumbent signals --key'.";
-        throw new CommandFailure(ExitCode.FAILURE, problem.formatted(LogText.oneLine(key)));
+                ? "No signal%s has the key %s. Run 'incumbent signals' to see the keys of recent signals."
+                : "Several signals%s have the key %s. Add --source, or use an ID from 'incumbent signals --key'.";
+        throw new CommandFailure(ExitCode.FAILURE, problem.formatted(source.orElse(""), LogText.quoted(key)));
     }
 
     /** Returns whether the selection is narrower than all signals of a source with some status or error. */

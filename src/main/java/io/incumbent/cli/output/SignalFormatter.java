@@ -83,6 +83,14 @@ public final class SignalFormatter {
                 .addRow("Content type:", text(signal, "contentType"))
                 .addRow("Trace ID:", traceId(signal))
                 .render(/* fitTerminal= */ false);
+        if (!signal.path("headers").isEmpty()) {
+            var headers = new TextTable("HEADER", "VALUE");
+            signal.path("headers")
+                    .fieldNames()
+                    .forEachRemaining(
+                            name -> headers.addRow(LogText.oneLine(name), text(signal.path("headers"), name)));
+            result += System.lineSeparator() + headers.render(/* fitTerminal= */ false);
+        }
         if (!signal.path("attempts").isEmpty()) {
             var attempts = new TextTable("ATTEMPT", "STARTED", "BY", "OUTCOME", "DETAIL");
             for (var attempt : signal.path("attempts")) {

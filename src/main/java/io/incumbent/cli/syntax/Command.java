@@ -167,8 +167,9 @@ public enum Command {
             Retries the signal with an ID or a key, or all signals that match the filters, oldest first. Their status \
             must be FAILED, DEAD (dead-lettered) or COMPLETED. A COMPLETED signal is delivered again.
 
-            Filters that can match COMPLETED signals require the operator role, and must include --completed-after, \
-            --received-after, --key, --where or --header. If the command is interrupted, repeat it to continue.""", """
+            A bulk retry that can match COMPLETED signals requires the operator role, and must include \
+            --completed-after, --received-after, --key, --where or --header. If the command is interrupted, repeat \
+            it to continue.""", """
             incumbent retry 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70
             incumbent retry --status dead --source github --received-after 2h
             incumbent retry --where /data/object/customer=cus_007 --dry-run

@@ -16,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.commons.lang3.compare.ComparableUtils;
 import picocli.CommandLine.TypeConversionException;
 
 /** Converts option values. Each method throws a {@link TypeConversionException} that describes the valid values. */
@@ -72,7 +73,9 @@ final class OptionValues {
         try {
             // A bare number is more likely a year or a Unix timestamp than a number of seconds.
             var age = text.matches("\\d+") ? Optional.<Duration>empty() : parseDuration(text);
+            // No record is older than 1970, and the API rejects times before the year 1.
             return age.map(Instant.now().truncatedTo(ChronoUnit.MILLIS)::minus)
+                    .map(time -> ComparableUtils.max(time, Instant.EPOCH))
                     .orElseGet(() -> OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeException | ArithmeticException _) {
             throw invalid(text, "a timestamp, such as 2026-01-31T08:00:00Z, or a duration before now, such as 2h");

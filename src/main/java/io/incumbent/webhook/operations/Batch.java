@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param left the matching signals that were left unchanged, by the status that prevented the change
  * @param next the cursor for the next step, or empty if the operation or the dry run has finished
  * @param startedAt when the operation began
- * @param continued whether this is a first step that continues an earlier, unfinished operation
+ * @param continuedFrom when the unfinished operation began that this first step continues
  * @param preview present in the last step of a dry run
  */
 public record Batch(
@@ -24,7 +24,7 @@ public record Batch(
         StatusCounts left,
         Optional<BatchCursor> next,
         Instant startedAt,
-        boolean continued,
+        Optional<Instant> continuedFrom,
         Optional<Preview> preview) {
 
     /**

@@ -9,6 +9,7 @@ import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException
 import io.incumbent.webhook.search.Matches;
 import io.incumbent.webhook.search.SignalScan;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -21,6 +22,9 @@ import org.apache.commons.lang3.function.FailableFunction;
  *
  * <p>Each step commits its changes together with the progress. Any instance can therefore continue an operation, and a
  * step that is repeated, late or concurrent with another handles no signal twice.
+ *
+ * <p>A command that is repeated after an interruption begins a new operation, which takes over the remaining signals of
+ * its <em>predecessor</em>. The filter alone would miss some of them, because its relative times have moved on.
  */
 record BulkOperations(ConnectionPool connections, String group, SignalScan scan, AuditTrail audit) {
 
@@ -30,8 +34,8 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
     private static final int MAX_SELECTED_PER_STEP = 10_000;
     private static final int SAMPLE_SIZE = 10;
 
-    /** @param continued whether a first request has found an unfinished operation with its name */
-    private record Opened(Operation operation, boolean continued) {}
+    /** @param continuedFrom when the unfinished operation began that a first request has found by its name */
+    private record Opened(Operation operation, Optional<Instant> continuedFrom) {}
 
     /** @param count the number of signals that a step has selected or changed */
     private record Step(Operation operation, long count) {}
@@ -51,39 +55,51 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         } else {
             step = inTransaction(request, table -> change(table, operation.id(), request));
         }
-        return toBatch(step, opened.continued(), preview);
+        return toBatch(step, opened.continuedFrom(), preview);
     }
 
-    /** Finds the operation by its cursor, its idempotency key or its name, in this order, or else begins one. */
+    /** Finds the operation that the request belongs to, or else begins one. */
     private Opened open(OperationTable table, BulkRequest request) throws SQLException {
         if (request.cursor().isPresent()) {
             var operation = lock(table, request.cursor().get().operation());
             if (operation.command().isEmpty() && !hasSameFilter(operation, request)) {
                 throw new UnknownOperationException();
             }
-            return new Opened(operation, false);
+            return new Opened(operation, Optional.empty());
         }
         var now = table.lockBeginnings();
         var repeated = table.lockByKey(request.idempotencyKey());
         if (repeated.isPresent()) {
-            return new Opened(repeated.get(), false);
+            if (!hasSameFilter(repeated.get(), request)) {
+                throw new UnknownOperationException();
+            }
+            return new Opened(repeated.get(), Optional.empty());
         }
-        var unfinished = table.lockUnfinished(request.name()).filter(found -> canContinue(found, request));
-        var operation = unfinished.isPresent()
-                ? unfinished.get()
-                : table.insert(request.filter().unchangedSince(now).describe(), now);
-        table.addKey(operation, request.idempotencyKey());
+        if (request.idempotencyKey().isPresent() || request.dryRun()) {
+            return begin(table, request, request.idempotencyKey(), now);
+        }
+        // This caller may be one that repeats its request instead of sending the cursor. No header has a line break.
+        var caller = Optional.of(
+                request.command().issuedBy() + "\n" + request.command().reason().orElse(""));
+        var own = table.lockUnfinished(request.name(), caller)
+                .filter(found -> found.phase() == Phase.CHANGING || hasSameFilter(found, request));
+        return own.isPresent()
+                ? new Opened(own.get(), own.map(Operation::startedAt))
+                : begin(table, request, caller, now);
+    }
+
+    private Opened begin(OperationTable table, BulkRequest request, Optional<String> key, Instant now)
+            throws SQLException {
+        var predecessor = table.lockChanging(request.name());
+        if (predecessor.isPresent()) {
+            table.makeResumable(predecessor.get(), request.name()); // It must not expire during the selection.
+        }
+        var filter = request.filter().unchangedSince(now).describe();
+        var operation = table.insert(filter, now, key, predecessor.map(Operation::id));
         if (!request.dryRun()) {
             table.makeResumable(operation, request.name());
         }
-        return new Opened(operation, unfinished.isPresent());
-    }
-
-    /** Once the selection is complete, the filter no longer matters. Its relative times may have moved on. */
-    private static boolean canContinue(Operation unfinished, BulkRequest request) {
-        return unfinished.phase() == Phase.CHANGING
-                ? !request.dryRun() || unfinished.pending().total() > 0
-                : !request.dryRun() && hasSameFilter(unfinished, request);
+        return new Opened(operation, predecessor.map(Operation::startedAt));
     }
 
     private static boolean hasSameFilter(Operation operation, BulkRequest request) {
@@ -93,7 +109,13 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
     /** Scans outside of any transaction, so that a slow search holds no lock. */
     private Step select(Operation operation, BulkRequest request) throws SQLException {
         var filter = request.filter().unchangedSince(operation.startedAt());
-        var found = scan.find(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP);
+        // The signals that the predecessor of a replay has handled can match again, and must not be delivered twice.
+        boolean withNewMatches = request.change() != SignalChange.REPLAY;
+        var found = operation
+                .predecessor()
+                .map(id ->
+                        scan.findRemaining(id, withNewMatches, filter, operation.scanBefore(), MAX_SELECTED_PER_STEP))
+                .orElseGet(() -> scan.find(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP));
         var applicable = found.matches().stream()
                 .collect(partitioningBy(it -> request.change().appliesTo(it.status())));
         var selected = applicable.getOrDefault(true, List.of());
@@ -128,7 +150,9 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         if (selected > request.maxCount()) {
             throw new TooManySignalsException(selected, request.maxCount());
         }
-        if (selected == 0) {
+        if (operation.predecessor().isPresent()) {
+            table.removeName(operation.predecessor().get());
+        } else if (selected == 0) {
             return operation.finished();
         }
         table.makeResumable(operation, request.name());
@@ -136,7 +160,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
                 table.connection(),
                 request.change().action,
                 request.filter().source(),
-                Optional.of(operation.filter()),
+                Optional.of(operation.filter() + (operation.predecessor().isPresent() ? " continued" : "")),
                 request.command()));
     }
 
@@ -159,7 +183,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         return finished ? updated.finished() : updated;
     }
 
-    private static Batch toBatch(Step step, boolean continued, Optional<Batch.Preview> preview) {
+    private static Batch toBatch(Step step, Optional<Instant> continuedFrom, Optional<Batch.Preview> preview) {
         var operation = step.operation();
         boolean last =
                 operation.phase() == Phase.CHANGING && operation.pending().total() == 0;
@@ -171,7 +195,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
                 operation.left(),
                 done ? Optional.empty() : Optional.of(new BatchCursor(operation.id(), last)),
                 operation.startedAt(),
-                continued,
+                continuedFrom,
                 preview);
     }
 

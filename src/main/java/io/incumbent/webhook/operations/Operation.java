@@ -8,6 +8,7 @@ import java.util.UUID;
 record Operation(
         UUID id,
         String filter,
+        Optional<UUID> predecessor,
         Instant startedAt,
         Phase phase,
         Optional<UUID> scanBefore,
@@ -30,6 +31,7 @@ record Operation(
         return new Operation(
                 id,
                 filter,
+                predecessor,
                 startedAt,
                 next.isPresent() ? Phase.SELECTING : Phase.SELECTED,
                 next,
@@ -49,6 +51,7 @@ record Operation(
         return new Operation(
                 id,
                 filter,
+                predecessor,
                 startedAt,
                 phase,
                 scanBefore,
@@ -65,6 +68,16 @@ record Operation(
 
     private Operation with(Phase newPhase, Optional<Long> newCommand) {
         return new Operation(
-                id, filter, startedAt, newPhase, scanBefore, nextArrival, pending, changed, left, newCommand);
+                id,
+                filter,
+                predecessor,
+                startedAt,
+                newPhase,
+                scanBefore,
+                nextArrival,
+                pending,
+                changed,
+                left,
+                newCommand);
     }
 }

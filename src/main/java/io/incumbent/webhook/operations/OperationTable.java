@@ -30,7 +30,7 @@ record OperationTable(Connection connection, String group, SignalChange change) 
     private static final SqlStatement SELECT_BY_KEY = SqlStatement.load(FILE, "select_by_key");
     private static final SqlStatement SELECT_UNFINISHED = SqlStatement.load(FILE, "select_unfinished");
     private static final SqlStatement INSERT = SqlStatement.load(FILE, "insert");
-    private static final SqlStatement ADD_KEY = SqlStatement.load(FILE, "add_key");
+    private static final SqlStatement REMOVE_NAME = SqlStatement.load(FILE, "remove_name");
     private static final SqlStatement MAKE_RESUMABLE = SqlStatement.load(FILE, "make_resumable");
     private static final SqlStatement LOCK = SqlStatement.load(FILE, "lock");
     private static final SqlStatement SAVE = SqlStatement.load(FILE, "save");
@@ -48,8 +48,14 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return lockFirst(scoped(SELECT_BY_KEY).with("key", digest(idempotencyKey)));
     }
 
-    Optional<Operation> lockUnfinished(Optional<String> name) throws SQLException {
-        return lockFirst(scoped(SELECT_UNFINISHED).with("name_digest", digest(name)));
+    /** Returns the unfinished operation with this name that has begun to change signals. */
+    Optional<Operation> lockChanging(Optional<String> name) throws SQLException {
+        return lockUnfinished(name, Optional.empty());
+    }
+
+    Optional<Operation> lockUnfinished(Optional<String> name, Optional<String> key) throws SQLException {
+        return lockFirst(
+                scoped(SELECT_UNFINISHED).with("name_digest", digest(name)).with("key", digest(key)));
     }
 
     /** Returns the operation, or empty if it has expired, or belongs to another group or kind. */
@@ -57,23 +63,23 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return scoped(LOCK).with("id", id).queryFirst(connection, OperationTable::read);
     }
 
-    Operation insert(String filter, Instant startedAt) throws SQLException {
+    Operation insert(String filter, Instant startedAt, Optional<String> key, Optional<UUID> predecessor)
+            throws SQLException {
         var id = UUID.randomUUID();
         scoped(INSERT)
                 .with("id", id)
                 .with("filter", filter)
+                .with("key", digest(key))
+                .with("predecessor", predecessor)
                 .with("started_at", startedAt)
                 .with("lifetime_ms", DRY_RUN_LIFETIME)
                 .execute(connection);
         return lock(id).orElseThrow();
     }
 
-    void addKey(Operation operation, Optional<String> idempotencyKey) throws SQLException {
-        if (idempotencyKey.isPresent()) {
-            ADD_KEY.with("id", operation.id())
-                    .with("key", digest(idempotencyKey))
-                    .execute(connection);
-        }
+    /** Keeps further commands from continuing the operation. A caller that has its cursor can still finish it. */
+    void removeName(UUID operation) throws SQLException {
+        REMOVE_NAME.with("id", operation).execute(connection);
     }
 
     /** Extends the life of an operation that is no dry run, and lets {@link #lockUnfinished} find it. */
@@ -141,6 +147,7 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return new Operation(
                 row.getObject("id", UUID.class),
                 row.getString("signal_filter"),
+                Optional.ofNullable(row.getObject("predecessor", UUID.class)),
                 Sql.instant(row, "started_at"),
                 Operation.Phase.valueOf(row.getString("phase")),
                 Optional.ofNullable(row.getObject("scan_before", UUID.class)),

@@ -67,7 +67,8 @@ public interface QueueOperations {
     final class UnknownOperationException extends RuntimeException {
 
         UnknownOperationException() {
-            super("The operation has expired, or its cursor was sent with other filters. Start it again.");
+            super("The operation has expired, or its cursor or idempotency key was sent with other filters."
+                    + " Start it again.");
         }
     }
 

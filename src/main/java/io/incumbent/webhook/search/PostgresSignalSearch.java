@@ -121,7 +121,8 @@ public class PostgresSignalSearch implements SignalSearch {
                 Sql.optionalString(row, "retried_by"),
                 Stream.concat(pastAttempts(row), currentAttempt(row, entry).stream())
                         .toList(),
-                Sql.optionalString(row, "headers").map(StoredHeaders::new).map(StoredHeaders::values),
+                Sql.optionalString(row, "headers")
+                        .map(text -> new StoredHeaders(text).decoded().values()),
                 json ? Optional.empty() : Optional.of(body),
                 json ? new EmbeddedJson(new SignalBody(body)) : EmbeddedJson.NULL);
     }

@@ -7,6 +7,7 @@ import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.signal.StoredHeaders;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.ResultSet;
@@ -76,6 +77,17 @@ public class SignalScan {
         return scan(statement(filter).with("lists_signals", true), before, limit);
     }
 
+    /**
+     * Like {@link #find}, for the signals that an unfinished bulk operation has selected and not changed yet.
+     *
+     * @param withNewMatches whether to also find the other signals that match the filter
+     */
+    public Result findRemaining(
+            UUID operation, boolean withNewMatches, SignalFilter filter, Optional<UUID> before, int limit) {
+        var statement = statement(filter, Optional.of(operation), withNewMatches);
+        return scan(statement.with("lists_signals", true), before, limit);
+    }
+
     /** Like {@link #find}, but only counts the matches. */
     Result count(SignalFilter filter, Optional<UUID> before) {
         return scan(statement(filter).with("lists_signals", false), before, Long.MAX_VALUE);
@@ -88,7 +100,8 @@ public class SignalScan {
         long remaining = limit;
         do {
             var query = statement.with("before", position).with("limit", Math.min(remaining, MAX_ROWS_PER_STATEMENT));
-            for (var row : runner.query(query, SignalScan::readRow)) {
+            // One large body can take seconds to parse. An outage is noticed earlier, by the query for candidates.
+            for (var row : runner.queryWithoutQueryTimeout(query, SignalScan::readRow)) {
                 position = row.next().map(SignalScan::justAbove);
                 remaining -= row.matches().count();
                 if (row.matches().count() > 0) {
@@ -105,11 +118,9 @@ public class SignalScan {
     }
 
     private Optional<UUID[]> findCandidates(SignalFilter filter) {
-        if (filter.id().isPresent()) {
-            return Optional.of(new UUID[] {filter.id().get()});
-        }
         var query = SELECT_CANDIDATES
                 .with("group_name", runner.group())
+                .with("id", filter.id())
                 .with("key", filter.key())
                 .with("status", filter.status().map(Enum::name))
                 .with("source", filter.source())
@@ -118,9 +129,15 @@ public class SignalScan {
     }
 
     private SqlStatement statement(SignalFilter filter) {
+        return statement(filter, Optional.empty(), /* appliesFilter= */ true);
+    }
+
+    private SqlStatement statement(SignalFilter filter, Optional<UUID> predecessor, boolean appliesFilter) {
         var headers = filter.headers();
         var body = filter.body();
         return SCAN.with("group_name", runner.group())
+                .with("predecessor", predecessor)
+                .with("applies_filter", appliesFilter)
                 .with("candidates", findCandidates(filter))
                 .with("time_limit_ms", statementTimeLimit)
                 .with("status", filter.status().map(Enum::name))
@@ -140,7 +157,9 @@ public class SignalScan {
                         headers.stream().map(HeaderCondition::name).toArray(String[]::new))
                 .with(
                         "header_values",
-                        headers.stream().map(HeaderCondition::value).toArray(String[]::new))
+                        headers.stream()
+                                .map(it -> StoredHeaders.encode(it.value()))
+                                .toArray(String[]::new))
                 .with(
                         "body_paths",
                         body.stream()

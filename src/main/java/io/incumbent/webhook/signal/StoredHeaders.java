@@ -1,6 +1,8 @@
 package io.incumbent.webhook.signal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * The request headers that are stored with a signal, exactly as they were received, and its query string.
  *
- * @param text one line per header, in the form {@code name: value}
+ * @param text one line per header, in the form {@code name: value}, with one character per byte
  */
 public record StoredHeaders(String text) {
 
@@ -49,6 +51,16 @@ public record StoredHeaders(String text) {
             text.append(header.getKey()).append(": ").append(header.getValue()).append('\n');
         }
         return new StoredHeaders(text.toString());
+    }
+
+    /** Returns the stored form of a value that was sent in UTF-8. */
+    public static String encode(String value) {
+        return new String(value.getBytes(UTF_8), ISO_8859_1);
+    }
+
+    /** Returns the headers as UTF-8 text, for people to read. */
+    public StoredHeaders decoded() {
+        return new StoredHeaders(new String(text.getBytes(ISO_8859_1), UTF_8));
     }
 
     public StoredHeaders onlyAscii() {

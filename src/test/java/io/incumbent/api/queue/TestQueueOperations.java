@@ -52,6 +52,13 @@ public class TestQueueOperations implements QueueOperations {
                 TestQueue.SIGNAL_ID, request.change() + " " + request.filter().describe(), request.command());
         var left = new StatusCounts(Map.of("PROCESSING", 1L));
         return new Batch(
-                17, 17, new StatusCounts(Map.of()), left, Optional.empty(), Instant.EPOCH, false, Optional.empty());
+                17,
+                17,
+                new StatusCounts(Map.of()),
+                left,
+                Optional.empty(),
+                Instant.EPOCH,
+                Optional.empty(),
+                Optional.empty());
     }
 }

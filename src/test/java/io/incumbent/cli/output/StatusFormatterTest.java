@@ -46,13 +46,16 @@ class StatusFormatterTest {
     }
 
     @Test
-    void signalDetailsShowTraceIdIfThereIsOne() {
+    void signalDetailsShowTheTraceIdAndTheHeaders() {
         var signal = json.createObjectNode();
         assertThat(cells(SignalFormatter.details(signal, Optional.empty()))).contains("Trace ID:|-");
 
         signal.put("traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01");
         assertThat(cells(SignalFormatter.details(signal, Optional.empty())))
                 .contains("Trace ID:|4bf92f3577b34da6a3ce929d0e0e4736");
+
+        signal.putObject("headers").put("X-Event", "push");
+        assertThat(cells(SignalFormatter.details(signal, Optional.empty()))).contains("X-Event|push");
     }
 
     @Test

@@ -37,12 +37,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
 class QueueOperationsTest {
 
     private static final Optional<String> SHOP = Optional.of("shop");
     private static final Optional<String> ALL_SOURCES = Optional.empty();
+    private static final String AFTER_ALL_SIGNALS = "receivedAfter=2999-01-01T00:00:00Z";
     private static final ChangeResult CHANGED = new ChangeResult.Changed();
 
     @AutoClose
@@ -113,21 +116,17 @@ class QueueOperationsTest {
     }
 
     @Test
-    void repeatingAnInterruptedReplayQueuesEachSignalOnce() throws SQLException {
+    void callerWithoutACursorAdvancesItsOwnOperation() throws SQLException {
         queue.insertSignals(BATCH_SIZE + 5);
         completeAll();
         var first = request(REPLAY, false, "the last hour");
         assertThat(operations.step(first).pending().total()).isEqualTo(5);
         completeAll();
 
-        // A relative time has moved on in the meantime, past all the signals.
-        var later = "receivedAfter=" + Instant.now().plusSeconds(3600);
-        var dryRun = operations.step(request(REPLAY, true, "the last hour", later));
-        var repeated = operations.step(request(REPLAY, false, "the last hour", later));
+        var repeated = operations.step(request(REPLAY, false, "the last hour", AFTER_ALL_SIGNALS));
 
-        assertThat(List.of(dryRun, repeated)).allMatch(batch -> batch.count() == 5 && batch.continued());
-        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
-
+        assertThat(repeated)
+                .matches(batch -> batch.count() == 5 && batch.continuedFrom().isPresent());
         completeAll();
         assertThat(client.finish(first).total()).as("after a lost response").isEqualTo(BATCH_SIZE + 5);
         assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
@@ -137,6 +136,56 @@ class QueueOperationsTest {
         assertThat(operations.step(first).count())
                 .as("a replay after a finished one starts over")
                 .isEqualTo(BATCH_SIZE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPLAY, 4", "RETRY, 5", "DELETE, 5"})
+    void continuationHasItsOwnPreviewResultAndAuditRecord(SignalChange change, int expected) throws SQLException {
+        var ids = queue.insertSignals(BATCH_SIZE + 5);
+        var deadLetter = "UPDATE deliveries SET status = 'DEAD', attempt = 1, finished_at = now() WHERE ";
+        queue.execute(deadLetter + "true");
+        operations.step(request(change, false, "the last hour", "status=DEAD"));
+        // Meanwhile, one of the remaining signals is retried, the relative time passes them all, and a new one fails.
+        queue.execute(
+                "UPDATE deliveries SET status = 'QUEUED', finished_at = NULL WHERE signal = '" + ids.getLast() + "'");
+        var later = "receivedAfter=" + Instant.now();
+        queue.execute(deadLetter + "signal = '" + queue.insertSignals(1).getFirst() + "'");
+        var request = request(change, true, "the last hour", "status=DEAD", later);
+
+        var preview = client.finish(request);
+        var result = client.confirm(request, preview);
+
+        assertThat(preview.continuedFrom()).isPresent();
+        assertThat(List.of(preview.pending().total(), result.total())).containsOnly((long) expected);
+        assertThat(queue.queryColumn("SELECT signal_count FROM leadership_orders ORDER BY id"))
+                .containsExactly("1000", String.valueOf(expected));
+        assertThat(client.finish(request).continuedFrom()).isEmpty();
+    }
+
+    @Test
+    void commandThatIsRepeatedAfterALostLastResponseReplaysNothing() throws SQLException {
+        queue.insertSignals(3);
+        completeAll();
+
+        for (var key : List.of("first", "second")) {
+            operations.step(withKey(request(REPLAY, false, "name"), key));
+            completeAll();
+        }
+
+        assertThat(client.finish(withKey(request(REPLAY, false, "name"), "third"))
+                        .total())
+                .isZero();
+        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
+        assertThat(client.finish(withKey(request(REPLAY, false, "name"), "new")).total())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void idempotencyKeyFitsOnlyItsOwnFilter() throws SQLException {
+        operations.step(withKey(request(REPLAY, false, "name", "key=a"), "same"));
+
+        assertThatThrownBy(() -> operations.step(withKey(request(REPLAY, false, "name", "key=b"), "same")))
+                .isInstanceOf(UnknownOperationException.class);
     }
 
     @Test
@@ -284,15 +333,7 @@ class QueueOperationsTest {
     void concurrentAndLateCopiesOfARequestRepeatNothing() throws Exception {
         queue.insertSignals(3);
         completeAll();
-        var request = new BulkRequest(
-                REPLAY,
-                QueueClient.filter(),
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of("key"),
-                3,
-                COMMAND);
+        var request = withKey(request(REPLAY, false, "name"), "key");
         Callable<Batch> first = () -> operations.step(request);
 
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -333,6 +374,18 @@ class QueueOperationsTest {
 
         assertThat(changed).isEqualTo(signals);
         assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
+    }
+
+    private static BulkRequest withKey(BulkRequest request, String key) {
+        return new BulkRequest(
+                request.change(),
+                request.filter(),
+                request.dryRun(),
+                request.cursor(),
+                request.name(),
+                Optional.of(key),
+                request.maxCount(),
+                request.command());
     }
 
     private static ExpectedState expected(String status, int attempt) {

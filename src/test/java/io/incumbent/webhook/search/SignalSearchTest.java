@@ -3,6 +3,7 @@ package io.incumbent.webhook.search;
 import static io.incumbent.webhook.operations.QueueClient.filter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.incumbent.election.wiring.LeadershipStoreProfile;
@@ -16,6 +17,7 @@ import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.TestConnections;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.operations.QueueCommand;
@@ -275,6 +277,11 @@ class SignalSearchTest {
                 public <T> List<T> query(SqlStatement statement, Sql.RowMapper<T> row) {
                     return assertDoesNotThrow(() -> statement.query(session, row));
                 }
+
+                @Override
+                public <T> List<T> queryWithoutQueryTimeout(SqlStatement statement, Sql.RowMapper<T> row) {
+                    return query(statement, row);
+                }
             };
             var inSession = new PostgresSignalSearch(runner, new SignalScan(runner, System::nanoTime), Map.of());
             for (int i = 0; i < 15; i++) { // enough executions for PostgreSQL to cache a generic plan
@@ -325,6 +332,38 @@ class SignalSearchTest {
         assertThat(page.signals().reversed())
                 .extracting(entry -> entry.eventType().orElse("none"))
                 .containsExactly("push", "invoice.paid", "1, a", "none");
+    }
+
+    @Test
+    void findsAndShowsAHeaderThatWasSentInUtf8() {
+        var id = insertSignal("shop", "QUEUED", 0);
+        PostgresServer.execute(
+                url, "UPDATE signals SET headers = convert_from(E'X-Name: J\\303\\274rgen\\n', 'LATIN1')");
+
+        assertThat(ids(find("header=X-Name=Jürgen"))).containsExactly(id);
+        assertThat(search.findById(id).orElseThrow().headers()).contains(Map.of("X-Name", "Jürgen"));
+    }
+
+    /** The lock stands in for a body that takes seconds to parse. Only the scan reads that table. */
+    @Test
+    void searchOutlastsTheQueryTimeout() throws Exception {
+        var id = insertSignal("shop", "QUEUED", 0);
+        var runner = new QueryRunner(pool, identity, TestConfig.of(QueryConfig.class, Map.of()), 1);
+        var scan = new SignalScan(runner, System::nanoTime);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var session = PostgresServer.connect(url)) {
+            session.setAutoCommit(false);
+            session.createStatement().execute("LOCK TABLE selected_signals");
+            var result = threads.submit(() -> scan.find(filter(), Optional.empty(), 1));
+            var slowScans = "SELECT pid FROM pg_locks WHERE relation = 'selected_signals'::regclass"
+                    + " AND waitstart < clock_timestamp() - interval '2.2 s'";
+            await().until(() -> result.isDone()
+                    || !TestConnections.query(url, slowScans, row -> row.getInt(1))
+                            .isEmpty());
+            session.rollback();
+
+            assertThat(result.get().matches().getFirst().ids()).containsExactly(id);
+        }
     }
 
     /** A statement evaluates one signal even if it has no time, so a search always makes progress. */

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -110,6 +111,11 @@ public class QueryRunner {
         return run(connection -> statement.query(connection, mapper));
     }
 
+    /** Like {@link #query}, but only the pool's statement timeout limits it, and the circuit breaker ignores it. */
+    public <T> List<T> queryWithoutQueryTimeout(SqlStatement statement, Sql.RowMapper<T> mapper) {
+        return translateFailure(() -> runWithPermit(connection -> statement.query(connection, mapper)));
+    }
+
     /** Like {@link #query}, but for many groups at once. Returns a lookup of the rows by group name. */
     public <T> Function<String, List<T>> queryEach(EachGroup groups, SqlStatement statement, Sql.RowMapper<T> mapper) {
         var rows = run(connection -> groups.query(connection, statement, mapper));
@@ -118,8 +124,17 @@ public class QueryRunner {
 
     @SuppressWarnings("unchecked") // The guard returns the result of the callable unchanged.
     private <T> T run(ConnectionPool.Work<T> query) {
+        ConnectionPool.Work<T> limited = connection -> {
+            try (var _ = serverTimeouts.applyTemporarilyTo(connection)) {
+                return query.run(connection);
+            }
+        };
+        return translateFailure(() -> (T) guard.call(() -> runWithPermit(limited), Object.class));
+    }
+
+    private static <T> T translateFailure(Callable<T> query) {
         try {
-            return (T) guard.call(() -> runWithPermit(query), Object.class);
+            return query.call();
         } catch (PoolExhaustedException e) {
             throw e;
         } catch (Exception e) {
@@ -132,11 +147,7 @@ public class QueryRunner {
             throw new PoolExhaustedException(maxConcurrentQueries, acquisitionTimeout, permits.getQueueLength());
         }
         try {
-            return connections.withConnection(acquisitionTimeout, connection -> {
-                try (var _ = serverTimeouts.applyTemporarilyTo(connection)) {
-                    return query.run(connection);
-                }
-            });
+            return connections.withConnection(acquisitionTimeout, query);
         } finally {
             permits.release();
         }

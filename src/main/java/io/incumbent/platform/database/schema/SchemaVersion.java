@@ -24,7 +24,7 @@ import org.flywaydb.core.api.MigrationVersion;
 public record SchemaVersion(Compatibility compatibility, Diagnosis message, boolean requiresStop) {
 
     /** The version of the latest migration in this release. */
-    public static final int REQUIRED_VERSION = 33;
+    public static final int REQUIRED_VERSION = 34;
 
     /** The oldest schema version whose instances may keep running during a migration. */
     private static final int OLDEST_ROLLING_VERSION = 25;

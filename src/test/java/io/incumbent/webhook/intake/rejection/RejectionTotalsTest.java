@@ -29,8 +29,9 @@ class RejectionTotalsTest {
 
     @Test
     void unauthenticatedRequestsAreBoundedAndDisplaceNoLostWebhook() {
-        queue.execute("INSERT INTO instance_metadata (instance, group_name, hostname, version)"
-                + " VALUES ('%s', 'orders', 'host', '1')".formatted(worker.fenced().identity().instance()));
+        queue.execute("INSERT INTO instance_metadata (instance, group_name, hostname, version, can_consent)"
+                + " VALUES ('%s', 'orders', 'host', '1', false)"
+                        .formatted(worker.fenced().identity().instance()));
         totals.onRejection("shop", "too_large", true);
         for (int i = 0; i < 2 * MAX_ENTRIES; i++) {
             totals.onRejection("source-" + i, "wrong_secret", false);
