@@ -1,12 +1,11 @@
 package io.incumbent.process.monitoring;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.incumbent.process.monitoring.BrowserScript.pageUrl;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.process.CrontabRows;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.stores.NeedsProcesses;
-import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +38,6 @@ class JobsBrowserTest {
                 "INCUMBENT_ACCESS_OPERATORS_FILE",
                 Files.writeString(directory.resolve("operators"), OPERATOR).toString());
         try (var redis = RedisServer.start();
-                var processes = ProcessGroup.named("jobs-browser").open();
                 var cluster = InstanceCluster.stable(redis, settings)) {
             var instance = cluster.start();
             var observer = cluster.run(Map.of(), "observe");
@@ -48,25 +46,8 @@ class JobsBrowserTest {
             await("the observer has read the groups")
                     .atMost(InstanceCluster.START_TIMEOUT)
                     .until(() -> cluster.client().status(observer.httpPort(), "/groups") == 200);
-            var log = directory.resolve("jobs.log");
-            var browser = processes.start(
-                    List.of(
-                            "node",
-                            "src/test/web/jobs.mjs",
-                            "http://127.0.0.1:%d/".formatted(instance.httpPort()),
-                            "http://127.0.0.1:%d/".formatted(observer.httpPort()),
-                            VIEWER,
-                            OPERATOR,
-                            CrontabRows.OUTPUT),
-                    Map.of(
-                            "CHROMIUM",
-                            System.getenv().getOrDefault("CHROMIUM", "chromium"),
-                            "SHOTS",
-                            System.getenv().getOrDefault("SHOTS", "")),
-                    log);
-
-            int status = browser.waitFor();
-            assertThat(status).as(Files.readString(log)).isZero();
+            BrowserScript.run(
+                    "jobs.mjs", List.of(pageUrl(instance), pageUrl(observer), VIEWER, OPERATOR, CrontabRows.OUTPUT));
         }
     }
 }

@@ -1,9 +1,8 @@
 package io.incumbent.process.monitoring;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.incumbent.process.monitoring.BrowserScript.pageUrl;
 
 import io.incumbent.stores.NeedsProcesses;
-import io.incumbent.stores.ProcessGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,29 +26,17 @@ class ObserverBrowserTest {
     @Test
     void singlesOutGroupsThatNeedAttention(@TempDir Path directory) throws Exception {
         var viewers = Files.writeString(directory.resolve("viewers"), TOKEN);
-        try (var groups = new ObservedGroups();
-                var processes = ProcessGroup.named("observer-browser").open()) {
+        try (var groups = new ObservedGroups()) {
             groups.populate();
             var observer = groups.observe(Map.of("INCUMBENT_ACCESS_VIEWERS_FILE", viewers.toString()));
-            var log = directory.resolve("groups.log");
-            var browser = processes.start(
+            BrowserScript.run(
+                    "groups.mjs",
                     List.of(
-                            "node",
-                            "src/test/web/groups.mjs",
-                            "http://127.0.0.1:%d/".formatted(observer.httpPort()),
+                            pageUrl(observer),
                             TOKEN,
                             ObservedGroups.FAILED,
                             ObservedGroups.OVERDUE,
-                            ObservedGroups.CRASHING),
-                    Map.of(
-                            "CHROMIUM",
-                            System.getenv().getOrDefault("CHROMIUM", "chromium"),
-                            "SHOTS",
-                            System.getenv().getOrDefault("SHOTS", "")),
-                    log);
-
-            int status = browser.waitFor();
-            assertThat(status).as(Files.readString(log)).isZero();
+                            ObservedGroups.CRASHING));
         }
     }
 }

@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -52,12 +51,7 @@ final class StatusViews {
         this.tokenFile = tokenFile;
         this.token = Files.readString(tokenFile);
         this.readerLog = processes.directory().resolve("page-reader.log");
-        processes.start(
-                List.of("node", "src/test/web/page-reader.mjs", Integer.toString(readerPort), token),
-                Map.of(
-                        "CHROMIUM", System.getenv().getOrDefault("CHROMIUM", "chromium"),
-                        "SHOTS", System.getenv().getOrDefault("SHOTS", "")),
-                readerLog);
+        BrowserScript.start(processes, "page-reader.mjs", List.of(Integer.toString(readerPort), token), readerLog);
     }
 
     /**

@@ -1,13 +1,12 @@
 package io.incumbent.process.monitoring;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.incumbent.process.monitoring.BrowserScript.pageUrl;
 
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.StoreProxies;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
-import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +70,6 @@ class WebUiBrowserTest {
                 var redis = RedisServer.start();
                 var proxies = new StoreProxies(postgres, postgres.url(), redis);
                 var partitionControl = HttpReceiver.start();
-                var processes = ProcessGroup.named("browser").open();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                         InstanceCluster.storeEnvironment(postgres, postgres.url(), redis), settings))) {
             partitionControl.respondWith(request -> {
@@ -85,27 +83,15 @@ class WebUiBrowserTest {
                     "INCUMBENT_QUERY_TIMEOUT", "8s",
                     "INCUMBENT_FENCE_LIMIT", "6s");
             var overrides = Map.of("web-2", longTimeouts, "web-3", proxies.environment);
-            var command = new ArrayList<>(List.of(
-                    "node", "src/test/web/page.mjs", partitionControl.url().toString()));
+            var arguments = new ArrayList<>(List.of(partitionControl.url().toString()));
             for (var name : List.of("web-1", "web-2", "web-3", "<b>host</b>")) {
                 var instance = cluster.start(InstanceCluster.withOverrides(
                         Map.of("INCUMBENT_ELECTION_HOSTNAME", name), overrides.getOrDefault(name, Map.of())));
                 cluster.awaitLeader();
-                command.add("http://127.0.0.1:%d/ %d".formatted(instance.httpPort(), instance.pid()));
+                arguments.add(pageUrl(instance) + " " + instance.pid());
             }
             PostgresServer.execute(postgres.url(), SEED_HISTORY);
-            var log = directory.resolve("page.log");
-            var browser = processes.start(
-                    command,
-                    Map.of(
-                            "CHROMIUM",
-                            System.getenv().getOrDefault("CHROMIUM", "chromium"),
-                            "SHOTS",
-                            System.getenv().getOrDefault("SHOTS", "")),
-                    log);
-
-            int status = browser.waitFor();
-            assertThat(status).as(Files.readString(log)).isZero();
+            BrowserScript.run("page.mjs", arguments);
         }
     }
 }

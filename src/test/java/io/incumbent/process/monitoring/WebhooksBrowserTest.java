@@ -1,5 +1,6 @@
 package io.incumbent.process.monitoring;
 
+import static io.incumbent.process.monitoring.BrowserScript.pageUrl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.process.HttpReceiver;
@@ -7,7 +8,6 @@ import io.incumbent.process.InstanceCluster;
 import io.incumbent.process.StoreProxies;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
-import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,6 @@ class WebhooksBrowserTest {
                 var proxies = new StoreProxies(postgres, postgres.url(), redis);
                 var target = HttpReceiver.start();
                 var partitionControl = HttpReceiver.start();
-                var processes = ProcessGroup.named("webhooks-browser").open();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                         InstanceCluster.stableEnvironment(postgres, postgres.url(), redis),
                         settings(directory, target)))) {
@@ -64,24 +63,9 @@ class WebhooksBrowserTest {
             var instance = cluster.start(proxies.environment);
             cluster.awaitLeadership(instance);
             PostgresServer.execute(postgres.url(), SEED_DEAD_LETTERS);
-            var log = directory.resolve("webhooks.log");
-            var browser = processes.start(
-                    List.of(
-                            "node",
-                            "src/test/web/webhooks.mjs",
-                            "http://127.0.0.1:%d/".formatted(instance.httpPort()),
-                            partitionControl.url().toString(),
-                            OPERATOR,
-                            GITHUB_SECRET),
-                    Map.of(
-                            "CHROMIUM",
-                            System.getenv().getOrDefault("CHROMIUM", "chromium"),
-                            "SHOTS",
-                            System.getenv().getOrDefault("SHOTS", "")),
-                    log);
-
-            int status = browser.waitFor();
-            assertThat(status).as(Files.readString(log)).isZero();
+            BrowserScript.run(
+                    "webhooks.mjs",
+                    List.of(pageUrl(instance), partitionControl.url().toString(), OPERATOR, GITHUB_SECRET));
             assertThat(cluster.rows("SELECT count(*) FROM deliveries WHERE status = 'DELETED'"))
                     .containsExactly("1110");
         }
