@@ -18,13 +18,17 @@ function toDraft({id, ...filter}: SignalFilter): SignalFilter {
   return draft;
 }
 
-async function toFilter(draft: SignalFilter): Promise<SignalFilter> {
+async function toFilter(draft: SignalFilter, current: SignalFilter): Promise<SignalFilter> {
   const key = draft.key?.trim() ?? "";
   // A key can also be a UUID.
   const isId = UUID_PATTERN.test(key) && (await request<SignalPage>(`signals?id=${key}`)).signals.length > 0;
   const filter: SignalFilter = {[isId ? "id" : "key"]: key, source: draft.source?.trim(), error: draft.error?.trim()};
   for (const field of LIST_FIELDS) filter[field] = draft[field]?.map(value => value.trim());
-  for (const field of TIME_FIELDS) filter[field] = draft[field] && new Date(draft[field]).toISOString();
+  for (const field of TIME_FIELDS) {
+    const time = draft[field];
+    // Keep an unedited time, because its field omits milliseconds and is ambiguous when daylight saving time ends.
+    filter[field] = time && (time === toLocalTime(current[field]) ? current[field] : new Date(time).toISOString());
+  }
   return filter;
 }
 
@@ -47,7 +51,7 @@ export function SignalFilters({filter, sources, onSearch}: SignalFiltersProps) {
   function submit(event: Event) {
     event.preventDefault();
     setError("");
-    toFilter(draft).then(
+    toFilter(draft, filter).then(
       next => {
         // The selected tab must not hide a signal that the user looks up by its key or ID.
         const lookup = next.id || next.key;
