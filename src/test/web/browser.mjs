@@ -19,8 +19,8 @@ export const browser = FIREFOX
 export const browserErrors = [];
 
 /** Opens a page and records its errors and headings. `prepare` is called before the page loads. */
-export async function openPage(url, prepare) {
-  const page = await browser.newPage({viewport: {width: 1440, height: 900}});
+export async function openPage(url, prepare, options) {
+  const page = await browser.newPage({viewport: {width: 1440, height: 900}, ...options});
   page.setDefaultTimeout(45_000);
   page.on("console", message => {
     if (message.type() === "error" && !/Failed to load resource|ERR_/.test(message.text()))

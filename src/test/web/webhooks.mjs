@@ -2,9 +2,7 @@
 // PostgreSQL, an operator's token and the secret of the GitHub sources. The delivery target dead-letters a body that
 // contains "reject" on its first attempt, and accepts everything else.
 import assert from "node:assert/strict";
-import {createHmac} from "node:crypto";
 import {readFileSync} from "node:fs";
-import {setTimeout as sleep} from "node:timers/promises";
 import {
   browser,
   browserErrors,
@@ -15,78 +13,31 @@ import {
   SHOTS,
   useToken,
 } from "./browser.mjs";
+import {
+  awaitCount,
+  close,
+  createDeadLetters,
+  dialog,
+  find,
+  get,
+  keys,
+  link,
+  partitionControl,
+  pause,
+  post,
+  search,
+  send,
+  sendAll,
+  sendGithubEvent,
+  show,
+  signals,
+  submit,
+  token,
+  url,
+} from "./webhook-steps.mjs";
 
-const [url, partitionControl, token, githubSecret] = process.argv.slice(2);
 const UUID_KEY = "01890a5d-ac96-774b-bcce-b302099a8057";
 const LONG_KEY = `sha256:${"9f86d081".repeat(8)}`;
-
-const signals = page => page.getByRole("region", {name: "Signals"});
-const link = (page, key) => signals(page).getByRole("link", {name: key, exact: true});
-const dialog = (page, name) => page.getByRole("dialog", {name});
-const show = (page, fragment) => page.goto(`${url}#${fragment}`);
-const get = async path => (await fetch(url + path, {headers: {Authorization: `Bearer ${token}`}})).json();
-const find = async key => (await get(`signals?key=${key}`)).signals[0];
-const keys = (prefix, count) => Array.from({length: count}, (_, index) => `${prefix}-${index + 1}`);
-
-async function awaitCount(query, expected) {
-  const deadline = Date.now() + 45_000;
-  while ((await get(`queue/count?${query}`)).count !== expected) {
-    assert.ok(Date.now() < deadline, `${query} never matched ${expected} signals`);
-    await sleep(50);
-  }
-}
-
-async function send(source, body, headers, expectedStatus = 200) {
-  const response = await fetch(`${url}signals/${source}`, {
-    method: "POST",
-    body,
-    headers: {"Content-Type": "application/json", ...headers},
-  });
-  const text = await response.text();
-  // A busy machine can exceed the time limit for storing a webhook.
-  if (text.includes("/not-stored")) return send(source, body, headers, expectedStatus);
-  assert.equal(response.status, expectedStatus, text);
-}
-
-const sendAll = (source, signalKeys, fields = {}) =>
-  Promise.all(signalKeys.map(key => send(source, JSON.stringify({key, ...fields}), {"Idempotency-Key": key})));
-
-async function createDeadLetters(source, signalKeys, customer) {
-  await sendAll(source, signalKeys, {customer, action: "reject"});
-  await awaitCount(`status=DEAD&where=/customer=${customer}`, signalKeys.length);
-}
-
-function sendGithubEvent(key, body, options = {}) {
-  const {source = "github", secret = githubSecret, contentType = "application/json", status = 200} = options;
-  const headers = {
-    "Content-Type": contentType,
-    "X-GitHub-Delivery": key,
-    "X-GitHub-Event": "push",
-    "X-Hub-Signature-256": `sha256=${createHmac("sha256", secret).update(body).digest("hex")}`,
-  };
-  return send(source, body, headers, status);
-}
-
-async function search(page, label, text) {
-  await signals(page).getByLabel(label).first().fill(text);
-  await page.keyboard.press("Enter");
-}
-
-async function close(page) {
-  await page.keyboard.press("Escape");
-  await page.locator("dialog").waitFor({state: "detached"});
-}
-
-async function submit(page, title) {
-  await button(dialog(page, title), title).click();
-  await dialog(page, title).waitFor({state: "detached"});
-}
-
-async function pause(page, label) {
-  await button(page, "Pause delivery").click();
-  await dialog(page, "Pause delivery").getByLabel("Sources").selectOption({label});
-  await submit(page, "Pause delivery");
-}
 
 async function showsWhyWebhooksWereRejected(page) {
   await sendGithubEvent("forged", "{}", {secret: "a-different-secret", status: 401});
@@ -307,6 +258,96 @@ async function keepsPauseOfOneSource(page) {
   await expectText(page, "1–20 of 31");
 }
 
+/** São Paulo has been at UTC-3 since its daylight saving time was abolished, so no current time is ambiguous. */
+const TIME_ZONE = "America/Sao_Paulo";
+const localTime = timestamp => new Date(Date.parse(timestamp) - 3 * 3_600_000).toISOString().slice(0, 19);
+/** Browsers omit the seconds from the value of a field if they are zero. */
+const fieldValue = timestamp => localTime(timestamp).replace(/:00$/, "");
+const parameter = (page, name) => new URLSearchParams(new URL(page.url()).hash.slice(1)).get(name);
+
+async function filtersByLocalTime(page) {
+  const receivedAt = async number => new Date((await find(`payment-${number}`)).receivedAt).toISOString();
+  const completedAt = async number => new Date(Date.parse(await receivedAt(number)) + 3_600_000).toISOString();
+  await show(page, "source=payments&status=COMPLETED");
+  await expectText(page, "1–20 of 1,005");
+  await page.getByText("Filter by header, body, or time").click();
+  // Each filter narrows the previous selection. A range includes its start and excludes its end.
+  const filters = [
+    ["Received after", "receivedAfter", await receivedAt(10), "1–10 of 10"],
+    ["Received before", "receivedBefore", await receivedAt(2), "1–8 of 8"],
+    ["Completed after", "completedAfter", await completedAt(7), "1–5 of 5"],
+    ["Completed before", "completedBefore", await completedAt(4), "1–3 of 3"],
+  ];
+  for (const [label, name, time, total] of filters) {
+    await page.getByLabel(label).fill(fieldValue(time));
+    await button(page, "Search").click();
+    await expectText(page, total);
+    assert.equal(parameter(page, name), time);
+  }
+  await page.reload();
+  await expectText(page, "1–3 of 3");
+  assert.deepEqual(await signals(page).getByRole("rowheader").allInnerTexts(), ["payment-5", "payment-6", "payment-7"]);
+  await expectText(signals(page).getByRole("row", {name: "payment-5"}), localTime(await receivedAt(5)).slice(11));
+  for (const [label, , time] of filters)
+    assert.equal((await page.getByLabel(label).inputValue()).slice(0, 19).padEnd(19, ":00"), localTime(time));
+}
+
+/** Replays the selection of the previous test. */
+async function replaysCompletedSignals(page) {
+  await button(page, "Replay all").click();
+  await expectText(page, "3 signals (3 completed) will be queued for delivery immediately");
+  await expectText(page.getByRole("dialog"), localTime(parameter(page, "receivedAfter")).slice(11));
+  await button(page, "Replay 3 signals").click();
+  await expectText(page, "Finished: 3 signals queued.");
+  await close(page);
+  await awaitCount("source=payments&status=COMPLETED", 1_005);
+  const attempted = (await get("signals?source=payments&limit=20")).signals.filter(signal => signal.attempt > 0);
+  assert.deepEqual(
+    attempted.map(({key, attempt}) => `${key} ${attempt}`),
+    ["payment-5 1", "payment-6 1", "payment-7 1"],
+  );
+}
+
+async function keepsTimesThatWereNotEdited(page) {
+  // The clocks were set back that night, so this is the second time that they showed 23:30.
+  const [repeated, precise] = ["2019-02-17T02:30:00.000Z", "2019-02-18T12:00:00.250Z"];
+  await show(page, `receivedAfter=${repeated}&receivedBefore=${precise}`);
+  await expectText(page, "No signals match.");
+  await search(page, "Source", "payments");
+  await page.waitForFunction(() => location.hash.includes("source=payments"));
+  assert.deepEqual([parameter(page, "receivedAfter"), parameter(page, "receivedBefore")], [repeated, precise]);
+}
+
+async function continuesReplayAfterReload(page) {
+  await show(page, "source=payments&status=COMPLETED");
+  await expectText(page, "1–20 of 1,005");
+  await pause(page, "Only payments");
+  await button(page, "Replay all").click();
+  await button(page, "Replay 1,005 signals").waitFor();
+  // The first step takes effect, but its response is lost.
+  await page.route(
+    "**/queue/replay",
+    async route => {
+      await post("queue/replay", route.request().postDataJSON());
+      await route.abort();
+    },
+    {times: 1},
+  );
+  await button(page, "Replay 1,005 signals").click();
+  await expectText(page, "The request may still have taken effect.");
+
+  const [remaining] = (await get("signals?source=payments&status=COMPLETED")).signals;
+  await post(`signals/${remaining.id}/retry`, {});
+  await page.reload();
+  await button(page, "Replay all").click();
+  await expectText(page, "This continues the unfinished operation");
+  await button(page, "Replay 5 signals").click();
+  await expectText(page, "Finished: 1,004 signals queued.");
+  await expectText(page, "1 signal left unchanged: already queued.");
+  await close(page);
+  await awaitCount("source=payments&status=QUEUED", 1_005);
+}
+
 async function showsPauseDuringOutage(page) {
   await page.getByText("Delivery from all sources").waitFor({state: "detached"});
   await fetch(partitionControl, {method: "POST", body: "PostgreSQL"});
@@ -314,7 +355,8 @@ async function showsPauseDuringOutage(page) {
 }
 
 try {
-  const [page, colleague] = await Promise.all([0, 1].map(() => openPage(url, newPage => useToken(newPage, token))));
+  const signIn = newPage => useToken(newPage, token);
+  const [page, colleague] = await Promise.all([openPage(url, signIn), openPage(url, signIn, {timezoneId: TIME_ZONE})]);
   await pagesThroughAllSignals(page);
   await followsCursorOfSlowSearch(page);
   await continuesInterruptedOperation(page);
@@ -323,15 +365,20 @@ try {
   await deletesSignalThatItNames(page);
   await rejectsRetryOfDeliveredSignal(page, colleague);
   await reportsSignalsThatItLeft(page, colleague);
+  await filtersByLocalTime(colleague);
+  await replaysCompletedSignals(colleague);
+  await keepsTimesThatWereNotEdited(colleague);
   await colleague.close();
   await showsBodyAsSent(page);
   await findsByKeyOrId(page);
   await fitsOnPhone(page);
   await keepsPauseOfOneSource(page);
+  await continuesReplayAfterReload(page);
   await showsPauseDuringOutage(page);
   assert.deepEqual(browserErrors, []);
 } catch (error) {
-  console.log(browserErrors, await browser.contexts()[0]?.pages()[0]?.locator("body").innerText());
+  console.log(browserErrors);
+  for (const context of browser.contexts()) console.log(await context.pages()[0]?.locator("body").innerText());
   throw error;
 } finally {
   await browser.close();

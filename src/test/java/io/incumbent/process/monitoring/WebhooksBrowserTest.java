@@ -43,6 +43,20 @@ class WebhooksBrowserTest {
             SELECT id, 'orders', 'archive', 'DEAD', at FROM past
             """;
 
+    /** More completed signals than one step changes. They arrived a second apart, and completed an hour later. */
+    private static final String SEED_COMPLETED = """
+            WITH past AS (
+                SELECT (lpad(to_hex((1000 * extract(epoch FROM at))::bigint), 12, '0')
+                    || '7' || left(md5(n::text), 19))::uuid AS id, at, n
+                  FROM generate_series(1, 1005) n,
+                       LATERAL (SELECT date_trunc('second', now()) - (7200 + n) * interval '1 second') t (at)),
+            stored AS (
+                INSERT INTO signals (id, group_name, source, key, body_digest, body, received_at, received_by)
+                SELECT id, 'orders', 'payments', 'payment-' || n, sha256('{}'), '{}', at, 'web-0' FROM past)
+            INSERT INTO deliveries (signal, group_name, source, status, finished_at)
+            SELECT id, 'orders', 'payments', 'COMPLETED', at + interval '1 hour' FROM past
+            """;
+
     private final Set<String> attemptedBodies = ConcurrentHashMap.newKeySet();
 
     @Test
@@ -63,6 +77,7 @@ class WebhooksBrowserTest {
             var instance = cluster.start(proxies.environment);
             cluster.awaitLeadership(instance);
             PostgresServer.execute(postgres.url(), SEED_DEAD_LETTERS);
+            PostgresServer.execute(postgres.url(), SEED_COMPLETED);
             BrowserScript.run(
                     "webhooks.mjs",
                     List.of(pageUrl(instance), partitionControl.url().toString(), OPERATOR, GITHUB_SECRET));
