@@ -318,6 +318,20 @@ async function keepsTimesThatWereNotEdited(page) {
   assert.deepEqual([parameter(page, "receivedAfter"), parameter(page, "receivedBefore")], [repeated, precise]);
 }
 
+async function finishesReplayWithNothingLeft(page) {
+  await post("queue/replay", {key: "payment-9"});
+  await awaitCount("source=payments&status=COMPLETED", 1_005);
+  await show(page, "key=payment-9&status=COMPLETED");
+  await link(page, "payment-9").waitFor();
+  await button(page, "Replay all").click();
+  await button(page, "Finish that operation").click();
+  await expectText(page, "Finished: 0 signals queued.");
+  await close(page);
+  await button(page, "Replay all").click();
+  await button(page, "Replay 1 signal").waitFor();
+  await close(page);
+}
+
 async function continuesReplayAfterReload(page) {
   await show(page, "source=payments&status=COMPLETED");
   await expectText(page, "1–20 of 1,005");
@@ -341,9 +355,8 @@ async function continuesReplayAfterReload(page) {
   await page.reload();
   await button(page, "Replay all").click();
   await expectText(page, "This continues the unfinished operation");
-  await button(page, "Replay 5 signals").click();
-  await expectText(page, "Finished: 1,004 signals queued.");
-  await expectText(page, "1 signal left unchanged: already queued.");
+  await button(page, "Replay 4 signals").click();
+  await expectText(page, "Finished: 4 signals queued.");
   await close(page);
   await awaitCount("source=payments&status=QUEUED", 1_005);
 }
@@ -373,6 +386,7 @@ try {
   await findsByKeyOrId(page);
   await fitsOnPhone(page);
   await keepsPauseOfOneSource(page);
+  await finishesReplayWithNothingLeft(page);
   await continuesReplayAfterReload(page);
   await showsPauseDuringOutage(page);
   assert.deepEqual(browserErrors, []);
