@@ -83,6 +83,8 @@ class WebhooksBrowserTest {
                     List.of(pageUrl(instance), partitionControl.url().toString(), OPERATOR, GITHUB_SECRET));
             assertThat(cluster.rows("SELECT count(*) FROM deliveries WHERE status = 'DELETED'"))
                     .containsExactly("1110");
+            assertThat(cluster.rows("SELECT signal_count FROM leadership_orders WHERE reason = 'obsolete'"))
+                    .containsExactly("1105");
         }
     }
 
