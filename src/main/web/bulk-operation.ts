@@ -29,7 +29,8 @@ export function useBulkOperation(path: string, filter: SignalFilter) {
         const batch: Batch = await request(path, {...filter, ...fields, cursor});
         update(cursor ? {batch} : {batch, continuedFrom: batch.continuedFrom});
         cursor = batch.next;
-      } while (cursor && !stopRequested.current);
+        // The last step changes no signal. It only records that the operation has finished.
+      } while (cursor && (!stopRequested.current || cursor.endsWith(".last")));
       return !cursor;
     } catch (error) {
       update({error: (error as Error).message});

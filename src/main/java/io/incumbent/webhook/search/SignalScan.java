@@ -74,7 +74,7 @@ public class SignalScan {
      * @throws DatabaseUnavailableException if the database does not respond
      */
     public Result find(SignalFilter filter, Optional<UUID> before, int limit) {
-        return scan(statement(filter).with("lists_signals", true), before, limit);
+        return scan(withoutPredecessor(SCAN).with("lists_signals", true), filter, before, limit);
     }
 
     /**
@@ -84,22 +84,27 @@ public class SignalScan {
      */
     public Result findRemaining(
             UUID operation, boolean withNewMatches, SignalFilter filter, Optional<UUID> before, int limit) {
-        var statement = statement(filter, Optional.of(operation), withNewMatches);
-        return scan(statement.with("lists_signals", true), before, limit);
+        var statement = SCAN.with("predecessor", operation).with("applies_filter", withNewMatches);
+        return scan(statement.with("lists_signals", true), filter, before, limit);
     }
 
     /** Like {@link #find}, but only counts the matches. */
     Result count(SignalFilter filter, Optional<UUID> before) {
-        return scan(statement(filter).with("lists_signals", false), before, Long.MAX_VALUE);
+        return scan(withoutPredecessor(SCAN).with("lists_signals", false), filter, before, Long.MAX_VALUE);
     }
 
-    private Result scan(SqlStatement statement, Optional<UUID> before, long limit) {
+    private static SqlStatement withoutPredecessor(SqlStatement statement) {
+        return statement.with("predecessor", Optional.empty()).with("applies_filter", true);
+    }
+
+    private Result scan(SqlStatement statement, SignalFilter filter, Optional<UUID> before, long limit) {
         long startNanos = ticker.nanos();
+        var filtered = withFilter(statement, filter);
         var matches = new ArrayList<Matches>();
         var position = before;
         long remaining = limit;
         do {
-            var query = statement.with("before", position).with("limit", Math.min(remaining, MAX_ROWS_PER_STATEMENT));
+            var query = filtered.with("before", position).with("limit", Math.min(remaining, MAX_ROWS_PER_STATEMENT));
             // One large body can take seconds to parse. An outage is noticed earlier, by the query for candidates.
             for (var row : runner.queryWithoutQueryTimeout(query, SignalScan::readRow)) {
                 position = row.next().map(SignalScan::justAbove);
@@ -128,16 +133,11 @@ public class SignalScan {
         return runner.query(query, SignalScan::readCandidates).getFirst();
     }
 
-    private SqlStatement statement(SignalFilter filter) {
-        return statement(filter, Optional.empty(), /* appliesFilter= */ true);
-    }
-
-    private SqlStatement statement(SignalFilter filter, Optional<UUID> predecessor, boolean appliesFilter) {
+    private SqlStatement withFilter(SqlStatement statement, SignalFilter filter) {
         var headers = filter.headers();
         var body = filter.body();
-        return SCAN.with("group_name", runner.group())
-                .with("predecessor", predecessor)
-                .with("applies_filter", appliesFilter)
+        return statement
+                .with("group_name", runner.group())
                 .with("candidates", findCandidates(filter))
                 .with("time_limit_ms", statementTimeLimit)
                 .with("status", filter.status().map(Enum::name))
