@@ -46,7 +46,7 @@ public final class SelectionBench {
               FROM input""";
 
     private static final String PLAIN_SQL =
-            "SELECT count(*) FROM signals WHERE convert_from(body, 'UTF8')::jsonb #> '{%s}' = '%s'";
+            "SELECT count(*) FROM signals WHERE convert_from(nullif(body, ''), 'UTF8')::jsonb #> '{%s}' = '%s'";
 
     private static final String FULL_PLAIN_SQL = PLAIN_SQL.formatted("type", "\"invoice.paid\"");
 
