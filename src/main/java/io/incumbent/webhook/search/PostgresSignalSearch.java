@@ -121,8 +121,7 @@ public class PostgresSignalSearch implements SignalSearch {
                 Sql.optionalString(row, "retried_by"),
                 Stream.concat(pastAttempts(row), currentAttempt(row, entry).stream())
                         .toList(),
-                Sql.optionalString(row, "headers")
-                        .map(text -> new StoredHeaders(text).decoded().values()),
+                Sql.optionalString(row, "headers").map(text -> new StoredHeaders(StoredHeaders.decode(text)).values()),
                 json ? Optional.empty() : Optional.of(body),
                 json ? new EmbeddedJson(new SignalBody(body)) : EmbeddedJson.NULL);
     }

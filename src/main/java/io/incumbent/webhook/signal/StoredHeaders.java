@@ -58,9 +58,9 @@ public record StoredHeaders(String text) {
         return new String(value.getBytes(UTF_8), ISO_8859_1);
     }
 
-    /** Returns the headers as UTF-8 text, for people to read. */
-    public StoredHeaders decoded() {
-        return new StoredHeaders(new String(text.getBytes(ISO_8859_1), UTF_8));
+    /** The reverse of {@link #encode}. */
+    public static String decode(String stored) {
+        return new String(stored.getBytes(ISO_8859_1), UTF_8);
     }
 
     public StoredHeaders onlyAscii() {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The parsed settings of one configured source.
@@ -95,8 +96,10 @@ public record Source(
             List<Map.Entry<String, String>> requestHeaders, Credentials secrets) {
         return requestHeaders.stream()
                 .filter(header -> shouldStore(header.getKey().toLowerCase(Locale.ROOT)))
-                .filter(header -> header.getValue().chars().noneMatch(Character::isISOControl))
-                .filter(header -> !secrets.appearInHeader(header.getValue()))
+                // Each character is a byte, so those above ASCII are parts of UTF-8 rather than control characters.
+                .filter(header -> header.getValue().chars().noneMatch(c -> c < 0x80 && Character.isISOControl(c)))
+                .filter(header -> Stream.of(header.getValue(), StoredHeaders.decode(header.getValue()))
+                        .noneMatch(secrets::appearInHeader))
                 .toList();
     }
 

@@ -285,6 +285,22 @@ class SourcesTest {
     }
 
     @Test
+    void storesHeaderInUtf8UnlessItContainsASecret() {
+        var secret = "another-secret-of-sufficient-length-€";
+        var parser = parser(Map.of("scheme", "github", "secrets", SECRET + "," + secret, "headers", "X-*"));
+        var name = StoredHeaders.encode("Ärger 日本語");
+        var signature = "sha256=" + SourceRequests.hmac("{}");
+        var copy = StoredHeaders.encode(secret);
+
+        var signal = SignalRequests.parseValid(
+                parser, request("s", "{}", "X-Hub-Signature-256", signature, "X-Name", name, "X-Copy", copy));
+
+        assertThat(signal.headers().orElseThrow().values())
+                .containsEntry("X-Name", name)
+                .doesNotContainKey("X-Copy");
+    }
+
+    @Test
     void acceptsNonJsonBodyOnlyIfSourceAllowsIt() {
         var anyBodyParser = parser(Map.of("body", "any"));
 
