@@ -50,6 +50,13 @@ public final class SelectionBench {
 
     private static final String FULL_PLAIN_SQL = PLAIN_SQL.formatted("type", "\"invoice.paid\"");
 
+    /** Unlike the others, this query gives the same result as the command, even if a body is not valid. */
+    private static final String EQUIVALENT_SQL = """
+            SELECT count(*) FROM signals s JOIN deliveries d ON d.signal = s.id
+             WHERE CASE WHEN s.json AND pg_input_is_valid(convert_from(body, 'UTF8'), 'jsonb')
+                        THEN convert_from(body, 'UTF8')::jsonb -> 'type' = '"invoice.paid"' END
+             GROUP BY d.status ORDER BY 1""";
+
     private static final String STRING_SEARCH = "signals --count --where /data/object/customer=cus_00007";
     private static final String NUMBER_SEARCH = "signals --count --where /data/object/amount=7";
 
@@ -113,6 +120,7 @@ public final class SelectionBench {
                     () -> query(url, PLAIN_SQL.formatted("data,object,customer", "\"cus_00007\"")));
             time("plain SQL for the amount", () -> query(url, PLAIN_SQL.formatted("data,object,amount", "7")));
             time("plain SQL for the type", () -> query(url, FULL_PLAIN_SQL));
+            time("plain SQL for the type, by status and skipping invalid bodies", () -> query(url, EQUIVALENT_SQL));
             var withoutWorkers = url + "?options=-c%20max_parallel_workers_per_gather=0";
             time("plain SQL for the type, in one process", () -> query(withoutWorkers, FULL_PLAIN_SQL));
             for (var command : COMMANDS) {
