@@ -14,7 +14,8 @@ SELECT id FROM signal_operations
 -- name: select_unfinished
 -- Without a key, finds only an operation that has begun to change signals.
 SELECT id FROM signal_operations
- WHERE group_name = :group_name AND action = :action AND name_digest = :name_digest AND expires_at > clock_timestamp()
+ WHERE group_name = :group_name AND action = :action AND expires_at > clock_timestamp()
+   AND name_digest IN (:name_digest, :name_digest || ' ' || :caller)
    AND CASE WHEN :key::text IS NULL THEN phase = 'CHANGING'
             ELSE phase IN ('SELECTING', 'CHANGING') AND :key = ANY (idempotency_keys) END
  ORDER BY phase = 'CHANGING' DESC, started_at DESC LIMIT 1;
@@ -25,12 +26,19 @@ INSERT INTO signal_operations (id, group_name, action, signal_filter, idempotenc
 VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL), :predecessor::uuid, :started_at,
         clock_timestamp() + :lifetime_ms * interval '1 ms');
 
--- name: remove_name
-UPDATE signal_operations SET name_digest = NULL WHERE id = :id;
+-- name: supersede
+-- Keeps further commands from continuing the earlier operations with this name. Another caller does not know that its
+-- operation was taken over, and may still repeat its command, so the name remains valid for that caller only.
+UPDATE signal_operations o
+   SET name_digest = (SELECT :name_digest || ' ' || ordered_by FROM leadership_orders
+                       WHERE id = o.command AND ordered_by <> :caller)
+ WHERE group_name = :group_name AND action = :action AND phase = 'CHANGING' AND started_at < :started_at
+   AND name_digest IN (:name_digest, :name_digest || ' ' || :caller);
 
 -- name: make_resumable
 UPDATE signal_operations
-   SET name_digest = :name_digest, expires_at = clock_timestamp() + :lifetime_ms * interval '1 ms'
+   SET name_digest = coalesce(name_digest, :name_digest),
+       expires_at = clock_timestamp() + :lifetime_ms * interval '1 ms'
  WHERE id = :id;
 
 -- name: lock

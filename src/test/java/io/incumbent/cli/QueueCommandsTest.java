@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.webhook.operations.BatchCursor;
 import java.io.ByteArrayInputStream;
-import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,15 +52,22 @@ class QueueCommandsTest {
     void repeatedCommandHasTheSameNameAlthoughItsRelativeTimeMoves() {
         api.respond("/queue/replay", 200, "{}");
 
-        for (var filters : List.of("--where /a=1 --where /b=2", "--where /b=2 --where /a=1", "--where /a=1")) {
-            run("retry --received-after 1h " + filters);
-        }
+        run("retry --status completed --received-after 1h --where /a=1 --where /b=2");
+        run("retry --status COMPLETED --received-after 60m --where /b=2 --where /a=1");
+        run("retry --status completed --received-after 1h --where /a=1");
 
         var names = api.requests().stream()
                 .filter(request -> request.startsWith("POST"))
                 .map(request -> request.replaceAll(".*\"name\":\"(\\w+).*", "$1"))
                 .toList();
         assertThat(names.getFirst()).isEqualTo(names.get(1)).isNotEqualTo(names.getLast());
+    }
+
+    @Test
+    void commandWithoutARelativeTimeIsNamedByItsFilterLikeThatOfAnyClient() {
+        run("retry --received-after 2026-01-02T03:04:05Z");
+
+        assertThat(api.requests()).last().asString().contains("receivedAfter").doesNotContain("name");
     }
 
     @Test

@@ -38,7 +38,8 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
 
     /** @param confirmation receives the result of a dry run, and throws unless the user accepts it */
     void run(Optional<Consumer<JsonNode>> confirmation) {
-        var request = selection.filter().put("name", selection.name());
+        var request = selection.filter();
+        selection.name().ifPresent(name -> request.put("name", name));
         request.putIfAbsent("status", request.textNode("ANY"));
         request.setAll(selection.reason());
         invocation().printGroup(selection.api().group());
@@ -100,7 +101,7 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
     private void reportProgress(JsonNode previous, JsonNode batch) {
         long total = batch.path("total").asLong();
         long pending = SignalFormatter.sum(batch.path("pending"));
-        if (total == 0 && !isLast(batch.path("next"))) {
+        if (total == 0 && pending >= SignalFormatter.sum(previous.path("pending")) && !isLast(batch.path("next"))) {
             invocation().warn("%s selected so far.".formatted(count(pending)));
         } else if (total / SIGNALS_PER_PROGRESS_LINE > previous.path("total").asLong() / SIGNALS_PER_PROGRESS_LINE) {
             invocation().warn("%s %s so far, %d remaining.".formatted(count(total), wording.participle(), pending));

@@ -115,17 +115,25 @@ record SignalSelection(Invocation invocation, ApiClient api, Optional<String> id
     }
 
     /**
-     * Returns the name by which the instance continues an interrupted operation when the command is repeated. It is
-     * derived from the filters as typed, so that a relative time yields the same name.
+     * Returns the name by which the instance continues an interrupted operation when the command is repeated. The
+     * filter itself serves as the name, as it does for other clients, unless it has a relative time.
      */
-    String name() {
-        var typed = FILTERS.stream()
-                .filter(invocation::has)
-                .flatMap(option -> invocation.parsed().matchedOption(option).originalStringValues().stream()
-                        .sorted()
-                        .map(value -> option + "=" + value));
-        var text = Stream.concat(id.stream(), typed).collect(joining("\n"));
-        return HexFormat.of().formatHex(Sha256.of(text.getBytes(UTF_8)));
+    Optional<String> name() {
+        if (FILTERS.stream().allMatch(option -> invocation.age(option).isEmpty())) {
+            return Optional.empty();
+        }
+        var criteria = FILTERS.stream().flatMap(option -> values(option).map(value -> option + "=" + value));
+        var text = Stream.concat(id.stream(), criteria.sorted()).collect(joining("\n"));
+        return Optional.of(HexFormat.of().formatHex(Sha256.of(text.getBytes(UTF_8))));
+    }
+
+    /** Returns parsed values, so that the spelling of a status or a duration does not matter. */
+    private Stream<?> values(String option) {
+        var age = invocation.age(option);
+        return age.isPresent()
+                ? age.stream()
+                : invocation.option(option, Object.class).stream()
+                        .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value));
     }
 
     private void requireOrder(String startOption, String endOption) {

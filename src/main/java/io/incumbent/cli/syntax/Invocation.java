@@ -2,6 +2,8 @@ package io.incumbent.cli.syntax;
 
 import io.incumbent.cli.output.StatusFormatter;
 import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.ParameterException;
@@ -17,6 +19,14 @@ public record Invocation(
 
     public <T> Optional<T> option(String name, Class<T> type) {
         return Optional.ofNullable(parsed.matchedOption(name)).map(option -> type.cast(option.getValue()));
+    }
+
+    /** Returns the duration if the option is a time that was given as a duration before now. */
+    public Optional<Duration> age(String name) {
+        return option(name, Object.class)
+                .filter(Instant.class::isInstance)
+                .flatMap(_ -> OptionValues.age(
+                        parsed.matchedOption(name).originalStringValues().getLast()));
     }
 
     public List<String> urls() {

@@ -71,15 +71,20 @@ final class OptionValues {
     /** Parses an RFC 3339 timestamp, or a duration with a unit that is counted back from now. */
     static Instant time(String text) {
         try {
-            // A bare number is more likely a year or a Unix timestamp than a number of seconds.
-            var age = text.matches("\\d+") ? Optional.<Duration>empty() : parseDuration(text);
             // No record is older than 1970, and the API rejects times before the year 1.
-            return age.map(Instant.now().truncatedTo(ChronoUnit.MILLIS)::minus)
+            return age(text)
+                    .map(Instant.now().truncatedTo(ChronoUnit.MILLIS)::minus)
                     .map(time -> ComparableUtils.max(time, Instant.EPOCH))
                     .orElseGet(() -> OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeException | ArithmeticException _) {
             throw invalid(text, "a timestamp, such as 2026-01-31T08:00:00Z, or a duration before now, such as 2h");
         }
+    }
+
+    /** Parses a time that is given as a duration before now. */
+    static Optional<Duration> age(String text) {
+        // A bare number is more likely a year or a Unix timestamp than a number of seconds.
+        return text.matches("\\d+") ? Optional.empty() : parseDuration(text);
     }
 
     static long integer(String text, long min, long max) {

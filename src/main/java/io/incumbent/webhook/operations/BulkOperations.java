@@ -81,7 +81,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         // This caller may be one that repeats its request instead of sending the cursor. No header has a line break.
         var caller = Optional.of(
                 request.command().issuedBy() + "\n" + request.command().reason().orElse(""));
-        var own = table.lockUnfinished(request.name(), caller)
+        var own = table.lockUnfinished(request, caller)
                 .filter(found -> found.phase() == Phase.CHANGING || hasSameFilter(found, request));
         return own.isPresent()
                 ? new Opened(own.get(), own.map(Operation::startedAt))
@@ -90,7 +90,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
 
     private Opened begin(OperationTable table, BulkRequest request, Optional<String> key, Instant now)
             throws SQLException {
-        var predecessor = table.lockChanging(request.name());
+        var predecessor = table.lockChanging(request);
         if (predecessor.isPresent()) {
             table.makeResumable(predecessor.get(), request.name()); // It must not expire during the selection.
         }
@@ -151,7 +151,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
             throw new TooManySignalsException(selected, request.maxCount());
         }
         if (operation.predecessor().isPresent()) {
-            table.removeName(operation.predecessor().get());
+            table.supersedeEarlier(operation, request);
         } else if (selected == 0) {
             return operation.finished();
         }

@@ -30,7 +30,7 @@ record OperationTable(Connection connection, String group, SignalChange change) 
     private static final SqlStatement SELECT_BY_KEY = SqlStatement.load(FILE, "select_by_key");
     private static final SqlStatement SELECT_UNFINISHED = SqlStatement.load(FILE, "select_unfinished");
     private static final SqlStatement INSERT = SqlStatement.load(FILE, "insert");
-    private static final SqlStatement REMOVE_NAME = SqlStatement.load(FILE, "remove_name");
+    private static final SqlStatement SUPERSEDE = SqlStatement.load(FILE, "supersede");
     private static final SqlStatement MAKE_RESUMABLE = SqlStatement.load(FILE, "make_resumable");
     private static final SqlStatement LOCK = SqlStatement.load(FILE, "lock");
     private static final SqlStatement SAVE = SqlStatement.load(FILE, "save");
@@ -48,14 +48,13 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return lockFirst(scoped(SELECT_BY_KEY).with("key", digest(idempotencyKey)));
     }
 
-    /** Returns the unfinished operation with this name that has begun to change signals. */
-    Optional<Operation> lockChanging(Optional<String> name) throws SQLException {
-        return lockUnfinished(name, Optional.empty());
+    /** Returns the unfinished operation with the request's name that has begun to change signals. */
+    Optional<Operation> lockChanging(BulkRequest request) throws SQLException {
+        return lockUnfinished(request, Optional.empty());
     }
 
-    Optional<Operation> lockUnfinished(Optional<String> name, Optional<String> key) throws SQLException {
-        return lockFirst(
-                scoped(SELECT_UNFINISHED).with("name_digest", digest(name)).with("key", digest(key)));
+    Optional<Operation> lockUnfinished(BulkRequest request, Optional<String> key) throws SQLException {
+        return lockFirst(named(SELECT_UNFINISHED, request).with("key", digest(key)));
     }
 
     /** Returns the operation, or empty if it has expired, or belongs to another group or kind. */
@@ -77,9 +76,9 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return lock(id).orElseThrow();
     }
 
-    /** Keeps further commands from continuing the operation. A caller that has its cursor can still finish it. */
-    void removeName(UUID operation) throws SQLException {
-        REMOVE_NAME.with("id", operation).execute(connection);
+    /** Records that the operation takes over from the earlier ones. A caller with a cursor can still finish its own. */
+    void supersedeEarlier(Operation operation, BulkRequest request) throws SQLException {
+        named(SUPERSEDE, request).with("started_at", operation.startedAt()).execute(connection);
     }
 
     /** Extends the life of an operation that is no dry run, and lets {@link #lockUnfinished} find it. */
@@ -127,6 +126,12 @@ record OperationTable(Connection connection, String group, SignalChange change) 
                 .with("next_arrival", operation.nextArrival())
                 .with("limit", limit)
                 .query(connection, SelectedSignal::fromRow);
+    }
+
+    private SqlStatement named(SqlStatement statement, BulkRequest request) {
+        return scoped(statement)
+                .with("name_digest", digest(request.name()))
+                .with("caller", request.command().issuedBy());
     }
 
     private SqlStatement scoped(SqlStatement statement) {

@@ -107,6 +107,7 @@ public record SignalFilter(
         var repeated = Stream.concat(
                 headers.stream().map(header -> "header=" + header),
                 body.stream().map(field -> "where=" + field));
-        return Stream.concat(single.flatMap(Optional::stream), repeated).collect(joining(" "));
+        return Stream.concat(single.flatMap(Optional::stream), repeated.sorted())
+                .collect(joining(" "));
     }
 }

@@ -181,6 +181,25 @@ class QueueOperationsTest {
     }
 
     @Test
+    void callerWhoseReplayWasFinishedByAnotherCanStillRepeatItsCommand() throws SQLException {
+        queue.insertSignals(BATCH_SIZE + 5);
+        completeAll();
+        var replay = request(REPLAY, false, "name");
+        var colleague = new QueueCommand("colleague", Optional.empty());
+        operations.step(withKey(replay, "interrupted"));
+
+        assertThat(client.finish(withKey(replay, "taken over", colleague)).total())
+                .isEqualTo(5);
+        completeAll();
+
+        var dryRun = request(REPLAY, true, "name");
+        assertThat(client.finish(withKey(dryRun, "new", colleague)).continuedFrom())
+                .isEmpty();
+        assertThat(client.finish(withKey(replay, "repeated")).total()).isZero();
+        assertThat(client.finish(dryRun).pending().total()).isEqualTo(BATCH_SIZE + 5);
+    }
+
+    @Test
     void idempotencyKeyFitsOnlyItsOwnFilter() throws SQLException {
         operations.step(withKey(request(REPLAY, false, "name", "key=a"), "same"));
 
@@ -377,6 +396,10 @@ class QueueOperationsTest {
     }
 
     private static BulkRequest withKey(BulkRequest request, String key) {
+        return withKey(request, key, COMMAND);
+    }
+
+    private static BulkRequest withKey(BulkRequest request, String key, QueueCommand command) {
         return new BulkRequest(
                 request.change(),
                 request.filter(),
@@ -385,7 +408,7 @@ class QueueOperationsTest {
                 request.name(),
                 Optional.of(key),
                 request.maxCount(),
-                request.command());
+                command);
     }
 
     private static ExpectedState expected(String status, int attempt) {
@@ -397,7 +420,8 @@ class QueueOperationsTest {
     }
 
     private void completeAll() {
-        queue.execute("UPDATE deliveries SET status = 'COMPLETED', held = false, attempt = 1, finished_at = now()");
+        queue.execute("UPDATE deliveries SET status = 'COMPLETED', held = false, attempt = attempt + 1,"
+                + " finished_at = now() WHERE status <> 'COMPLETED'");
     }
 
     private List<ClaimedSignal> deliverAll() throws SQLException {
