@@ -66,7 +66,8 @@ export async function search(page, label, text) {
 
 export async function close(page) {
   await page.keyboard.press("Escape");
-  await page.locator("dialog").waitFor({state: "detached"});
+  // A canceled confirmation stays in the document until its close event, so there can be two dialogs.
+  await page.locator("dialog").first().waitFor({state: "detached"});
 }
 
 export async function submit(page, title) {
