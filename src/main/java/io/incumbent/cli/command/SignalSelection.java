@@ -48,7 +48,7 @@ record SignalSelection(Invocation invocation, ApiClient api, Optional<String> id
 
     private static final Pattern WORD_START = Pattern.compile("-(.)");
 
-    /** Returns the ID if the arguments name one signal, set no further condition, and are no dry run. */
+    /** Returns the ID if the arguments name one signal without further conditions. Returns empty for a dry run. */
     Optional<String> single() {
         if (hasAny(id.isPresent() ? FILTERS : BULK_FILTERS)) {
             return Optional.empty();

@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param left the matching signals that were left unchanged, by the status that prevented the change
  * @param next the cursor for the next step, or empty if the operation or the dry run has finished
  * @param startedAt when the operation began
- * @param continuedFrom when the unfinished operation began that this first step continues
+ * @param continuedFrom the start time of the unfinished operation that this first step continues
  * @param preview present in the last step of a dry run
  */
 public record Batch(
@@ -29,7 +29,7 @@ public record Batch(
 
     /**
      * @param sample the newest of the pending signals
-     * @param confirmation the cursor with which a request that is no dry run changes exactly the pending signals
+     * @param confirmation the cursor with which a request without {@code dryRun} changes exactly the pending signals
      */
     public record Preview(List<UUID> sample, BatchCursor confirmation) {}
 }

@@ -34,7 +34,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
     private static final int MAX_SELECTED_PER_STEP = 10_000;
     private static final int SAMPLE_SIZE = 10;
 
-    /** @param continuedFrom when the unfinished operation began that a first request has found by its name */
+    /** @param continuedFrom the start time of the unfinished operation that a first request has found by name */
     private record Opened(Operation operation, Optional<Instant> continuedFrom) {}
 
     /** @param count the number of signals that a step has selected or changed */
@@ -78,7 +78,8 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         if (request.idempotencyKey().isPresent() || request.dryRun()) {
             return begin(table, request, request.idempotencyKey(), now);
         }
-        // This caller may be one that repeats its request instead of sending the cursor. No header has a line break.
+        // The caller may be repeating its request instead of sending the cursor, so its identity serves as the key.
+        // The line break keeps this from matching an Idempotency-Key header.
         var caller = Optional.of(
                 request.command().issuedBy() + "\n" + request.command().reason().orElse(""));
         var own = table.lockUnfinished(request, caller)

@@ -81,7 +81,7 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         named(SUPERSEDE, request).with("started_at", operation.startedAt()).execute(connection);
     }
 
-    /** Extends the life of an operation that is no dry run, and lets {@link #lockUnfinished} find it. */
+    /** Extends the lifetime of an operation that is not a dry run, and lets {@link #lockUnfinished} find it. */
     void makeResumable(Operation operation, Optional<String> name) throws SQLException {
         MAKE_RESUMABLE
                 .with("id", operation.id())
