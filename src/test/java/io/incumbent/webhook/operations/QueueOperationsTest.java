@@ -352,7 +352,15 @@ class QueueOperationsTest {
     void concurrentAndLateCopiesOfARequestRepeatNothing() throws Exception {
         queue.insertSignals(3);
         completeAll();
-        var request = withKey(request(REPLAY, false, "name"), "key");
+        var request = new BulkRequest(
+                REPLAY,
+                QueueClient.filter(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of("key"),
+                3,
+                COMMAND);
         Callable<Batch> first = () -> operations.step(request);
 
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
