@@ -71,6 +71,13 @@ class QueueCommandsTest {
     }
 
     @Test
+    void relativeTimeReachesNoFurtherBackThan1970() {
+        run("retry --status dead --received-after 999999d");
+
+        assertThat(api.requests()).last().asString().contains("\"receivedAfter\":\"1970-01-01T00:00:00Z\"");
+    }
+
+    @Test
     void bulkDeleteIsLimitedToWhatWasConfirmed() {
         var original = System.in;
         System.setIn(new ByteArrayInputStream("y\n".getBytes(UTF_8)));
