@@ -1371,8 +1371,9 @@ paths:
         Records the matching signals, and then queues them for another delivery in their order of arrival. A signal
         whose status or attempt has changed in between is left unchanged. Each request performs one step, so repeat it
         with `cursor` set to `next` until `next` is null. A request without a cursor continues an unfinished replay of
-        the last 24 hours that had the same `name` and `source`, and handles only the rest of its selection. A replay
-        is unfinished until `next` has been null, even if it has queued all of its signals.
+        the last 24 hours that had the same `name` and filter, and handles only the rest of its selection. With a
+        `name`, the times in the filter may differ. A replay is unfinished until `next` has been null, even if it has
+        queued all of its signals.
       operationId: replaySignals
       parameters: [{$ref: "#/components/parameters/BulkOperationKey"}]
       security: [{token: []}]
@@ -1399,7 +1400,9 @@ paths:
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
         "409":
-          description: More signals match than `maxCount` allows, so nothing was changed.
+          description: >-
+            Nothing was changed, because more signals match than `maxCount` allows, or because an unfinished replay
+            has the same filter with the status `ANY` instead of `COMPLETED`, or the reverse.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
@@ -3268,8 +3271,8 @@ components:
         reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "A one-line reason, which is recorded with the command."}
         name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
-          description: "Identifies the operation, so that it can be continued. By default, its filter identifies a
-            retry, and a deletion is not continued."}
+          description: "Lets a request with the same name and filter continue the operation even if its times differ.
+            Without a name, a deletion is not continued."}
         cursor: {anyOf: [{$ref: "#/components/schemas/BulkCursor"}, {type: "null"}]}
     PauseDelivery:
       description: The source to pause or resume.
@@ -3332,7 +3335,7 @@ components:
         status: {type: [string, "null"], enum: [COMPLETED, DEAD, FAILED, ANY, null], default: COMPLETED,
           description: Select only signals with this status. `ANY` matches every status.}
         name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
-          description: "Identifies the replay, so that it can be continued. By default, the filter identifies it."}
+          description: "Lets a request with the same name and filter continue the replay even if its times differ."}
         source: {type: [string, "null"], minLength: 1, maxLength: 200, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "Select only signals from this source. By default, all sources are included."}
         error: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
@@ -3413,8 +3416,8 @@ components:
         header: {$ref: "#/components/schemas/HeaderFilters"}
         where: {$ref: "#/components/schemas/BodyFilters"}
         name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
-          description: "Identifies the operation, so that it can be continued. By default, its filter identifies a
-            retry, and a deletion is not continued."}
+          description: "Lets a request with the same name and filter continue the operation even if its times differ.
+            Without a name, a deletion is not continued."}
     Batch:
       description: The result of one step of a bulk operation.
       type: object

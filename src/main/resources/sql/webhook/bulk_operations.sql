@@ -12,28 +12,38 @@ SELECT id FROM signal_operations
  WHERE group_name = :group_name AND action = :action AND :key::text = ANY (idempotency_keys);
 
 -- name: select_unfinished
--- Without a key, finds only an operation that has begun to change signals.
 SELECT id FROM signal_operations
  WHERE group_name = :group_name AND action = :action AND expires_at > clock_timestamp()
-   AND name_digest IN (:name_digest, :name_digest || ' ' || :caller)
-   AND CASE WHEN :key::text IS NULL THEN phase = 'CHANGING'
-            ELSE phase IN ('SELECTING', 'CHANGING') AND :key = ANY (idempotency_keys) END
+   AND name_digest = :name_digest AND phase NOT IN ('SELECTED', 'FINISHED') AND :key = ANY (idempotency_keys)
  ORDER BY phase = 'CHANGING' DESC, started_at DESC LIMIT 1;
 
+-- name: select_predecessor
+-- Anyone continues the current operation with this name. A caller who was interrupted may not know that another one has
+-- finished the work since, so it also continues its own superseded operation, or the one that it was about to take over.
+SELECT CASE WHEN phase = 'CHANGING' THEN id ELSE predecessor END AS id
+  FROM signal_operations, LATERAL (SELECT phase = 'CHANGING' AND NOT superseded) AS state (is_current)
+ WHERE group_name = :group_name AND action = :action AND expires_at > clock_timestamp()
+   AND name_digest = :name_digest AND (phase = 'CHANGING' OR phase <> 'FINISHED' AND predecessor IS NOT NULL)
+   AND (is_current OR principal = :principal)
+ ORDER BY is_current DESC, started_by = :caller DESC, started_at DESC LIMIT 1;
+
 -- name: insert
-INSERT INTO signal_operations (id, group_name, action, signal_filter, idempotency_keys, predecessor, started_at,
-                               expires_at)
-VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL), :predecessor::uuid, :started_at,
-        clock_timestamp() + :lifetime_ms * interval '1 ms');
+INSERT INTO signal_operations (id, group_name, action, signal_filter, idempotency_keys, predecessor, started_by,
+                               principal, started_at, expires_at)
+VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL), :predecessor::uuid, :caller,
+        :principal, :started_at, clock_timestamp() + :lifetime_ms * interval '1 ms');
 
 -- name: supersede
--- Keeps further commands from continuing the earlier operations with this name. Another caller does not know that its
--- operation was taken over, and may still repeat its command, so the name remains valid for that caller only.
-UPDATE signal_operations o
-   SET name_digest = (SELECT :name_digest || ' ' || ordered_by FROM leadership_orders
-                       WHERE id = o.command AND ordered_by <> :caller)
- WHERE group_name = :group_name AND action = :action AND phase = 'CHANGING' AND started_at < :started_at
-   AND name_digest IN (:name_digest, :name_digest || ' ' || :caller);
+-- The caller's own earlier operations lose their name, because it will not repeat them. One with the same token from
+-- another address may be a colleague's, so it keeps its name until it has been continued once more.
+UPDATE signal_operations
+   SET superseded = true,
+       name_digest = CASE WHEN started_by = :caller THEN NULL
+                          WHEN superseded AND principal = :principal
+                               AND :predecessor = CASE WHEN phase = 'CHANGING' THEN id ELSE predecessor END THEN NULL
+                          ELSE name_digest END
+ WHERE group_name = :group_name AND action = :action AND started_at < :started_at
+   AND name_digest = :name_digest AND (phase = 'CHANGING' OR phase <> 'FINISHED' AND predecessor IS NOT NULL);
 
 -- name: make_resumable
 UPDATE signal_operations
@@ -61,6 +71,28 @@ SELECT :id, :status, *
   FROM unnest(string_to_array(:arrivals, ',')::bigint[], string_to_array(:signals, ',')::uuid[],
               string_to_array(:attempts, ',')::int[]) AS s (arrival)
  ORDER BY arrival;
+
+-- name: take_over_signals
+-- Selects the next batch of the predecessor's remaining signals, except those that have changed, and counts both kinds.
+-- A signal whose retention period has ended counts as deleted. For the planner's settings, see take_signals.
+SELECT set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true),
+       set_config('jit', 'off', true) FOR KEY SHARE;
+WITH remaining AS MATERIALIZED (
+    SELECT r.arrival, r.signal, r.attempt, coalesce(d.status, 'DELETED') AS status,
+           CASE WHEN (SELECT true FROM selected_signals s
+                       WHERE s.operation = :id AND s.arrival = r.arrival AND s.signal = r.signal) THEN NULL
+                ELSE (d.status = r.status AND d.attempt = r.attempt) IS TRUE END AS added
+      FROM (SELECT * FROM selected_signals WHERE operation = :predecessor AND arrival >= :next_arrival
+             ORDER BY arrival FETCH FIRST (:limit) ROWS WITH TIES) AS r
+      LEFT JOIN LATERAL (SELECT status, attempt FROM deliveries WHERE signal = r.signal OFFSET 0) AS d ON true),
+inserted AS (
+    INSERT INTO selected_signals (operation, status, arrival, signal, attempt)
+    SELECT :id, status, arrival, signal, attempt FROM remaining WHERE added),
+counts AS (SELECT status, added, count(*) FROM remaining GROUP BY status, added)
+SELECT coalesce(jsonb_object_agg(status, count) FILTER (WHERE added), '{}') AS added,
+       coalesce(jsonb_object_agg(status, count) FILTER (WHERE NOT added), '{}') AS changed,
+       CASE WHEN sum(count) >= :limit THEN (SELECT max(arrival) + 1 FROM remaining) END AS next_arrival
+  FROM counts;
 
 -- name: select_newest_signals
 SELECT signal FROM selected_signals WHERE operation = :id ORDER BY arrival DESC LIMIT :limit;

@@ -17,11 +17,7 @@ WITH body_conditions AS MATERIALIZED (
 found AS MATERIALIZED (SELECT * FROM (
     SELECT d.signal, d.status, d.attempt, d.arrival,
            CASE WHEN clock_timestamp() <= (SELECT clock_timestamp() + :time_limit_ms * interval '1 ms') THEN (
-               -- An operation that continues another one takes over its remaining signals, unless they have changed.
-               :predecessor::uuid IS NOT NULL AND (
-                    SELECT r.status = d.status AND r.attempt = d.attempt FROM selected_signals r
-                     WHERE r.operation = :predecessor AND r.arrival = d.arrival AND r.signal = d.signal)
-               OR :applies_filter AND d.group_name = :group_name
+               d.group_name = :group_name
                AND (:status::text IS NULL OR d.status = :status)
                AND (:source::text IS NULL OR d.source = :source)
                AND (:error::text IS NULL OR strpos(coalesce(d.detail, ''), :error) > 0)

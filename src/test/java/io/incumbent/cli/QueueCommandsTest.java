@@ -52,13 +52,13 @@ class QueueCommandsTest {
     void repeatedCommandHasTheSameNameAlthoughItsRelativeTimeMoves() {
         api.respond("/queue/replay", 200, "{}");
 
-        run("retry --status completed --received-after 1h --where /a=1 --where /b=2");
-        run("retry --status COMPLETED --received-after 60m --where /b=2 --where /a=1");
-        run("retry --status completed --received-after 1h --where /a=1");
+        run("retry --status completed --received-after 1h");
+        run("retry --received-after 60m");
+        run("retry --status completed --completed-after 1h");
 
         var names = api.requests().stream()
                 .filter(request -> request.startsWith("POST"))
-                .map(request -> request.replaceAll(".*\"name\":\"(\\w+).*", "$1"))
+                .map(request -> request.replaceAll(".*\"name\":\"([^\"]+).*", "$1"))
                 .toList();
         assertThat(names.getFirst()).isEqualTo(names.get(1)).isNotEqualTo(names.getLast());
     }

@@ -62,7 +62,8 @@ public final class QueueClient {
                 Optional.of(name),
                 Optional.empty(),
                 Long.MAX_VALUE,
-                COMMAND);
+                COMMAND,
+                COMMAND.issuedBy());
     }
 
     public static BulkRequest withCursor(BulkRequest request, boolean dryRun, BatchCursor cursor) {
@@ -74,7 +75,8 @@ public final class QueueClient {
                 request.name(),
                 request.idempotencyKey(),
                 request.maxCount(),
-                request.command());
+                request.command(),
+                request.principal());
     }
 
     public Batch run(SignalChange change, String... criteria) throws SQLException {

@@ -9,6 +9,7 @@ import io.incumbent.webhook.operations.Batch;
 import io.incumbent.webhook.operations.BatchCursor;
 import io.incumbent.webhook.operations.BulkRequest;
 import io.incumbent.webhook.operations.QueueOperations;
+import io.incumbent.webhook.operations.QueueOperations.OverlappingReplayException;
 import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
 import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException;
 import io.incumbent.webhook.operations.SignalChange;
@@ -56,13 +57,15 @@ class BulkSteps {
 
     Response step(SignalChange change, HttpServerRequest httpRequest) throws SQLException, InterruptedException {
         var caller = callerDescriber.describe(httpRequest);
+        var principal = callerDescriber.principal(httpRequest);
         var key = Optional.ofNullable(httpRequest.getHeader("Idempotency-Key")).filter(text -> !text.isBlank());
-        var request = bodies.read(httpRequest, json -> QueueCommandRequests.parseBulk(json, change, caller, key));
+        var request =
+                bodies.read(httpRequest, json -> QueueCommandRequests.parseBulk(json, change, caller, principal, key));
         try {
             return toResponse(request, operations.step(request));
         } catch (UnknownOperationException e) {
             throw new ProblemException(Problem.of(400, String.valueOf(e.getMessage())));
-        } catch (TooManySignalsException e) {
+        } catch (TooManySignalsException | OverlappingReplayException e) {
             throw new ProblemException(Problem.of(409, String.valueOf(e.getMessage())));
         }
     }

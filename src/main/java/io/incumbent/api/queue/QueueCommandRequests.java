@@ -50,7 +50,8 @@ final class QueueCommandRequests {
         }
     }
 
-    static BulkRequest parseBulk(byte[] json, SignalChange change, String issuedBy, Optional<String> idempotencyKey) {
+    static BulkRequest parseBulk(
+            byte[] json, SignalChange change, String issuedBy, String principal, Optional<String> idempotencyKey) {
         var body = JsonBody.parse(json, BULK_FIELDS);
         var filter = SignalFilters.parse(body, parseStatus(body, change));
         boolean dryRun = body.field("dryRun").asBoolean().orElse(false);
@@ -61,19 +62,16 @@ final class QueueCommandRequests {
                     .invalid("the start of the time range to replay, unless 'completedAfter', 'id', 'key', 'header'"
                             + " or 'where' is set");
         }
-        var name = body.field("name")
-                .asSingleLine(MAX_NAME_LENGTH)
-                .map(text -> filter.source().orElse("") + "\n" + text);
         return new BulkRequest(
                 change,
                 filter,
                 dryRun,
                 cursor,
-                // Repeating a deletion deletes nothing twice, so by default it selects the current matches again.
-                change == SignalChange.DELETE ? name : name.or(() -> Optional.of(filter.describe())),
+                body.field("name").asSingleLine(MAX_NAME_LENGTH),
                 idempotencyKey,
                 body.field("maxCount").asLong(0, Integer.MAX_VALUE).orElse(Long.MAX_VALUE),
-                new QueueCommand(issuedBy, parseReason(body)));
+                new QueueCommand(issuedBy, parseReason(body)),
+                principal);
     }
 
     private static String parseStatus(JsonBody body, SignalChange change) {

@@ -190,6 +190,9 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
                                 ? "No signals match the filters." + System.lineSeparator()
                                 : "%s %s.%n".formatted(count(total), wording.participle())
                                         + SignalFormatter.left(left));
+        if (path.equals(REPLAY_PATH) && batch.hasNonNull("continuedFrom")) {
+            invocation().warn("The replay is now finished. Repeating the command starts a new one.");
+        }
     }
 
     /** A command that names a signal has failed if it does not find that signal. */

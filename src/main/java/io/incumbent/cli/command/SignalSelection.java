@@ -1,6 +1,5 @@
 package io.incumbent.cli.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,10 +10,9 @@ import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.cli.syntax.Invocation;
 import io.incumbent.cli.syntax.Options;
-import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.logging.LogText;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,17 +26,14 @@ import java.util.stream.Stream;
  */
 record SignalSelection(Invocation invocation, ApiClient api, Optional<String> id) {
 
+    private static final List<String> TIMES =
+            List.of(Options.RECEIVED_AFTER, Options.RECEIVED_BEFORE, Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE);
+
     /** The filters other than {@code --key} and {@code --source}, which together name one signal. */
-    static final List<String> BULK_FILTERS = List.of(
-            Options.STATUS,
-            Options.WHERE,
-            Options.HEADER,
-            Options.ERROR,
-            Options.EXACT_ERROR,
-            Options.RECEIVED_AFTER,
-            Options.RECEIVED_BEFORE,
-            Options.COMPLETED_AFTER,
-            Options.COMPLETED_BEFORE);
+    static final List<String> BULK_FILTERS = Stream.concat(
+                    Stream.of(Options.STATUS, Options.WHERE, Options.HEADER, Options.ERROR, Options.EXACT_ERROR),
+                    TIMES.stream())
+            .toList();
 
     static final List<String> FILTERS = Stream.concat(BULK_FILTERS.stream(), Stream.of(Options.SOURCE, Options.KEY))
             .toList();
@@ -115,25 +110,24 @@ record SignalSelection(Invocation invocation, ApiClient api, Optional<String> id
     }
 
     /**
-     * Returns the name by which the instance continues an interrupted operation when the command is repeated. The
-     * filter itself serves as the name, as it does for other clients, unless it has a relative time.
+     * Returns a name if a time is relative. The instance recognizes a repeated command by its filter, and uses this
+     * name in place of the times, which have moved on by then.
      */
     Optional<String> name() {
-        if (FILTERS.stream().allMatch(option -> invocation.age(option).isEmpty())) {
+        if (TIMES.stream().allMatch(option -> invocation.age(option).isEmpty())) {
             return Optional.empty();
         }
-        var criteria = FILTERS.stream().flatMap(option -> values(option).map(value -> option + "=" + value));
-        var text = Stream.concat(id.stream(), criteria.sorted()).collect(joining("\n"));
-        return Optional.of(HexFormat.of().formatHex(Sha256.of(text.getBytes(UTF_8))));
+        return Optional.of(TIMES.stream()
+                .flatMap(option -> time(option).map(value -> option + "=" + value).stream())
+                .collect(joining(" ")));
     }
 
-    /** Returns parsed values, so that the spelling of a status or a duration does not matter. */
-    private Stream<?> values(String option) {
-        var age = invocation.age(option);
-        return age.isPresent()
-                ? age.stream()
-                : invocation.option(option, Object.class).stream()
-                        .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value));
+    /** Returns the parsed value, so that its spelling does not matter. */
+    private Optional<String> time(String option) {
+        return invocation
+                .age(option)
+                .map(Duration::toString)
+                .or(() -> invocation.option(option, Instant.class).map(Instant::toString));
     }
 
     private void requireOrder(String startOption, String endOption) {

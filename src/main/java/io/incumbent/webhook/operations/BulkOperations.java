@@ -22,9 +22,6 @@ import org.apache.commons.lang3.function.FailableFunction;
  *
  * <p>Each step commits its changes together with the progress. Any instance can therefore continue an operation, and a
  * step that is repeated, late or concurrent with another handles no signal twice.
- *
- * <p>A command that is repeated after an interruption begins a new operation, which takes over the remaining signals of
- * its <em>predecessor</em>. The filter alone would miss some of them, because its relative times have moved on.
  */
 record BulkOperations(ConnectionPool connections, String group, SignalScan scan, AuditTrail audit) {
 
@@ -34,20 +31,17 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
     private static final int MAX_SELECTED_PER_STEP = 10_000;
     private static final int SAMPLE_SIZE = 10;
 
-    /** @param continuedFrom the start time of the unfinished operation that a first request has found by name */
-    private record Opened(Operation operation, Optional<Instant> continuedFrom) {}
-
     /** @param count the number of signals that a step has selected or changed */
     private record Step(Operation operation, long count) {}
 
     Batch step(BulkRequest request) throws SQLException {
-        var opened = inTransaction(request, table -> open(table, request));
+        var opened = inTransaction(request, table -> new OperationLookup(table, request).open());
         var operation = opened.operation();
-        var step = operation.phase() == Phase.SELECTING
+        var step = operation.isSelecting()
                 ? select(operation, request)
                 : new Step(operation, operation.pending().total());
         Optional<Batch.Preview> preview = Optional.empty();
-        if (step.operation().phase() == Phase.SELECTING) {
+        if (step.operation().isSelecting()) {
             step = new Step(step.operation(), request.dryRun() ? step.count() : 0);
         } else if (request.dryRun()) {
             var sample = inTransaction(request, table -> table.newestSignals(operation, SAMPLE_SIZE));
@@ -58,65 +52,19 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         return toBatch(step, opened.continuedFrom(), preview);
     }
 
-    /** Finds the operation that the request belongs to, or else begins one. */
-    private Opened open(OperationTable table, BulkRequest request) throws SQLException {
-        if (request.cursor().isPresent()) {
-            var operation = lock(table, request.cursor().get().operation());
-            if (operation.command().isEmpty() && !hasSameFilter(operation, request)) {
-                throw new UnknownOperationException();
-            }
-            return new Opened(operation, Optional.empty());
-        }
-        var now = table.lockBeginnings();
-        var repeated = table.lockByKey(request.idempotencyKey());
-        if (repeated.isPresent()) {
-            if (!hasSameFilter(repeated.get(), request)) {
-                throw new UnknownOperationException();
-            }
-            return new Opened(repeated.get(), Optional.empty());
-        }
-        if (request.idempotencyKey().isPresent() || request.dryRun()) {
-            return begin(table, request, request.idempotencyKey(), now);
-        }
-        // The caller may be repeating its request instead of sending the cursor, so its identity serves as the key.
-        // The line break keeps this from matching an Idempotency-Key header.
-        var caller = Optional.of(
-                request.command().issuedBy() + "\n" + request.command().reason().orElse(""));
-        var own = table.lockUnfinished(request, caller)
-                .filter(found -> found.phase() == Phase.CHANGING || hasSameFilter(found, request));
-        return own.isPresent()
-                ? new Opened(own.get(), own.map(Operation::startedAt))
-                : begin(table, request, caller, now);
-    }
-
-    private Opened begin(OperationTable table, BulkRequest request, Optional<String> key, Instant now)
-            throws SQLException {
-        var predecessor = table.lockChanging(request);
-        if (predecessor.isPresent()) {
-            table.makeResumable(predecessor.get(), request.name()); // It must not expire during the selection.
-        }
-        var filter = request.filter().unchangedSince(now).describe();
-        var operation = table.insert(filter, now, key, predecessor.map(Operation::id));
-        if (!request.dryRun()) {
-            table.makeResumable(operation, request.name());
-        }
-        return new Opened(operation, predecessor.map(Operation::startedAt));
-    }
-
-    private static boolean hasSameFilter(Operation operation, BulkRequest request) {
-        return request.filter().unchangedSince(operation.startedAt()).describe().equals(operation.filter());
+    private Step select(Operation operation, BulkRequest request) throws SQLException {
+        var scanned = operation.phase() == Phase.SELECTING ? selectMatches(operation, request) : new Step(operation, 0);
+        return scanned.operation().phase() == Phase.TAKING_OVER
+                ? inTransaction(request, table -> takeOver(table, scanned, request))
+                : scanned;
     }
 
     /** Scans outside of any transaction, so that a slow search holds no lock. */
-    private Step select(Operation operation, BulkRequest request) throws SQLException {
+    private Step selectMatches(Operation operation, BulkRequest request) throws SQLException {
         var filter = request.filter().unchangedSince(operation.startedAt());
-        // The signals that the predecessor of a replay has handled can match again, and must not be delivered twice.
-        boolean withNewMatches = request.change() != SignalChange.REPLAY;
-        var found = operation
-                .predecessor()
-                .map(id ->
-                        scan.findRemaining(id, withNewMatches, filter, operation.scanBefore(), MAX_SELECTED_PER_STEP))
-                .orElseGet(() -> scan.find(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP));
+        var found = takesOverOnly(operation, request)
+                ? new SignalScan.Result(List.of(), Optional.empty())
+                : scan.find(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP);
         var applicable = found.matches().stream()
                 .collect(partitioningBy(it -> request.change().appliesTo(it.status())));
         var selected = applicable.getOrDefault(true, List.of());
@@ -134,6 +82,28 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
             table.save(updated);
             return new Step(updated, added.total());
         });
+    }
+
+    /** The signals that the predecessor of a replay has handled can match again, and must not be delivered twice. */
+    private static boolean takesOverOnly(Operation operation, BulkRequest request) {
+        return operation.predecessor().isPresent() && request.change() == SignalChange.REPLAY;
+    }
+
+    /** Adds the predecessor's remaining signals. The filter would miss some, if its relative times have moved on. */
+    private static Step takeOver(OperationTable table, Step scanned, BulkRequest request) throws SQLException {
+        var current = lock(table, scanned.operation().id());
+        if (current.phase() != Phase.TAKING_OVER) {
+            return new Step(current, scanned.count()); // Another request has finished the selection.
+        }
+        var batch = table.takeOverSignals(current, MAX_SELECTED_PER_STEP);
+        // A scan of all statuses has already counted the signals to which the change does not apply.
+        var skipped =
+                takesOverOnly(current, request) || request.filter().status().isPresent()
+                        ? batch.changed()
+                        : batch.changed().only(request.change()::appliesTo);
+        var updated = current.afterTakingOver(batch.added(), skipped, batch.nextArrival());
+        table.save(updated);
+        return new Step(updated, scanned.count() + batch.added().total());
     }
 
     private Step change(OperationTable table, UUID id, BulkRequest request) throws SQLException {
@@ -156,7 +126,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         } else if (selected == 0) {
             return operation.finished();
         }
-        table.makeResumable(operation, request.name());
+        table.makeResumable(operation, OperationName.of(request));
         return operation.changingAs(audit.add(
                 table.connection(),
                 request.change().action,

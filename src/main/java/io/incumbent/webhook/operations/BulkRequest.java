@@ -8,9 +8,10 @@ import java.util.Optional;
  *
  * @param dryRun whether to stop once the signals are selected
  * @param cursor empty for the first request
- * @param name lets a first request continue an unfinished operation with the same name
+ * @param name the caller's part of the {@link OperationName}
  * @param idempotencyKey identifies the operation, so that repeating its first request does not begin another one
  * @param maxCount the operation is rejected if it selects more signals than this
+ * @param principal identifies the caller even if its address changes
  */
 public record BulkRequest(
         SignalChange change,
@@ -20,4 +21,5 @@ public record BulkRequest(
         Optional<String> name,
         Optional<String> idempotencyKey,
         long maxCount,
-        QueueCommand command) {}
+        QueueCommand command,
+        String principal) {}

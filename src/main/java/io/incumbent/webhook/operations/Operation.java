@@ -20,6 +20,8 @@ record Operation(
 
     enum Phase {
         SELECTING,
+        /** The scan is complete, and the remaining signals of the predecessor are being selected. */
+        TAKING_OVER,
         /** The selection is complete, and nothing has been changed. A dry run waits here for its confirmation. */
         SELECTED,
         CHANGING,
@@ -28,18 +30,39 @@ record Operation(
 
     /** @param next where the scan continues, or empty if it has finished */
     Operation afterSelecting(StatusCounts selected, StatusCounts skipped, Optional<UUID> next) {
+        var afterScan = predecessor.isPresent() ? Phase.TAKING_OVER : Phase.SELECTED;
         return new Operation(
                 id,
                 filter,
                 predecessor,
                 startedAt,
-                next.isPresent() ? Phase.SELECTING : Phase.SELECTED,
+                next.isPresent() ? Phase.SELECTING : afterScan,
                 next,
                 nextArrival,
                 pending.plus(selected),
                 changed,
                 left.plus(skipped),
                 command);
+    }
+
+    /** @param next the arrival at which the next batch starts, or empty if this was the last one */
+    Operation afterTakingOver(StatusCounts selected, StatusCounts skipped, Optional<Long> next) {
+        return new Operation(
+                id,
+                filter,
+                predecessor,
+                startedAt,
+                next.isPresent() ? Phase.TAKING_OVER : Phase.SELECTED,
+                scanBefore,
+                next.orElse(0L),
+                pending.plus(selected),
+                changed,
+                left.plus(skipped),
+                command);
+    }
+
+    boolean isSelecting() {
+        return phase == Phase.SELECTING || phase == Phase.TAKING_OVER;
     }
 
     Operation changingAs(long auditedCommand) {

@@ -29,15 +29,26 @@ record OperationTable(Connection connection, String group, SignalChange change) 
     private static final SqlStatement LOCK_BEGINNINGS = SqlStatement.load(FILE, "lock_beginnings");
     private static final SqlStatement SELECT_BY_KEY = SqlStatement.load(FILE, "select_by_key");
     private static final SqlStatement SELECT_UNFINISHED = SqlStatement.load(FILE, "select_unfinished");
+    private static final SqlStatement SELECT_PREDECESSOR = SqlStatement.load(FILE, "select_predecessor");
     private static final SqlStatement INSERT = SqlStatement.load(FILE, "insert");
     private static final SqlStatement SUPERSEDE = SqlStatement.load(FILE, "supersede");
     private static final SqlStatement MAKE_RESUMABLE = SqlStatement.load(FILE, "make_resumable");
     private static final SqlStatement LOCK = SqlStatement.load(FILE, "lock");
     private static final SqlStatement SAVE = SqlStatement.load(FILE, "save");
     private static final SqlStatement ADD_SIGNALS = SqlStatement.load(FILE, "add_signals");
+    private static final SqlStatement TAKE_OVER_SIGNALS =
+            SqlStatement.load(FILE, "take_over_signals").uncached();
     private static final SqlStatement SELECT_NEWEST_SIGNALS = SqlStatement.load(FILE, "select_newest_signals");
     private static final SqlStatement TAKE_SIGNALS =
             SqlStatement.load(FILE, "take_signals").uncached();
+
+    /**
+     * One batch of a predecessor's remaining signals. It does not count those that were already selected.
+     *
+     * @param changed the signals that were not added because their state has changed, by their current status
+     * @param nextArrival where the next batch starts, or empty if there is none
+     */
+    record TakenOver(StatusCounts added, StatusCounts changed, Optional<Long> nextArrival) {}
 
     /** Blocks the start of other operations until the transaction ends, and returns the time of the database. */
     Instant lockBeginnings() throws SQLException {
@@ -48,13 +59,14 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return lockFirst(scoped(SELECT_BY_KEY).with("key", digest(idempotencyKey)));
     }
 
-    /** Returns the unfinished operation with the request's name that has begun to change signals. */
-    Optional<Operation> lockChanging(BulkRequest request) throws SQLException {
-        return lockUnfinished(request, Optional.empty());
+    /** Returns the operation that a command with this name continues. */
+    Optional<Operation> lockPredecessor(Optional<OperationName> name, BulkRequest request) throws SQLException {
+        return lockFirst(withCaller(named(scoped(SELECT_PREDECESSOR), name), request));
     }
 
     Optional<Operation> lockUnfinished(BulkRequest request, Optional<String> key) throws SQLException {
-        return lockFirst(named(SELECT_UNFINISHED, request).with("key", digest(key)));
+        return lockFirst(
+                named(scoped(SELECT_UNFINISHED), OperationName.of(request)).with("key", digest(key)));
     }
 
     /** Returns the operation, or empty if it has expired, or belongs to another group or kind. */
@@ -62,12 +74,12 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return scoped(LOCK).with("id", id).queryFirst(connection, OperationTable::read);
     }
 
-    Operation insert(String filter, Instant startedAt, Optional<String> key, Optional<UUID> predecessor)
+    Operation insert(BulkRequest request, Instant startedAt, Optional<String> key, Optional<UUID> predecessor)
             throws SQLException {
         var id = UUID.randomUUID();
-        scoped(INSERT)
+        withCaller(scoped(INSERT), request)
                 .with("id", id)
-                .with("filter", filter)
+                .with("filter", request.filter().unchangedSince(startedAt).describe())
                 .with("key", digest(key))
                 .with("predecessor", predecessor)
                 .with("started_at", startedAt)
@@ -78,14 +90,16 @@ record OperationTable(Connection connection, String group, SignalChange change) 
 
     /** Records that the operation takes over from the earlier ones. A caller with a cursor can still finish its own. */
     void supersedeEarlier(Operation operation, BulkRequest request) throws SQLException {
-        named(SUPERSEDE, request).with("started_at", operation.startedAt()).execute(connection);
+        withCaller(named(scoped(SUPERSEDE), OperationName.of(request)), request)
+                .with("predecessor", operation.predecessor().orElseThrow())
+                .with("started_at", operation.startedAt())
+                .execute(connection);
     }
 
-    /** Extends the lifetime of an operation that is not a dry run, and lets {@link #lockUnfinished} find it. */
-    void makeResumable(Operation operation, Optional<String> name) throws SQLException {
-        MAKE_RESUMABLE
+    /** Extends the lifetime of an operation that is not a dry run, and gives it a name unless it has one. */
+    void makeResumable(Operation operation, Optional<OperationName> name) throws SQLException {
+        named(MAKE_RESUMABLE, name)
                 .with("id", operation.id())
-                .with("name_digest", digest(name))
                 .with("lifetime_ms", LIFETIME)
                 .execute(connection);
     }
@@ -112,6 +126,20 @@ record OperationTable(Connection connection, String group, SignalChange change) 
                 .execute(connection);
     }
 
+    TakenOver takeOverSignals(Operation operation, int limit) throws SQLException {
+        return TAKE_OVER_SIGNALS
+                .with("id", operation.id())
+                .with("predecessor", operation.predecessor().orElseThrow())
+                .with("next_arrival", operation.nextArrival())
+                .with("limit", limit)
+                .queryOne(
+                        connection,
+                        row -> new TakenOver(
+                                StatusCounts.parse(row.getString("added")),
+                                StatusCounts.parse(row.getString("changed")),
+                                Optional.ofNullable(row.getObject("next_arrival", Long.class))));
+    }
+
     List<UUID> newestSignals(Operation operation, int limit) throws SQLException {
         return SELECT_NEWEST_SIGNALS
                 .with("id", operation.id())
@@ -128,10 +156,12 @@ record OperationTable(Connection connection, String group, SignalChange change) 
                 .query(connection, SelectedSignal::fromRow);
     }
 
-    private SqlStatement named(SqlStatement statement, BulkRequest request) {
-        return scoped(statement)
-                .with("name_digest", digest(request.name()))
-                .with("caller", request.command().issuedBy());
+    private static SqlStatement named(SqlStatement statement, Optional<OperationName> name) {
+        return statement.with("name_digest", digest(name.map(OperationName::text)));
+    }
+
+    private static SqlStatement withCaller(SqlStatement statement, BulkRequest request) {
+        return statement.with("caller", request.command().issuedBy()).with("principal", request.principal());
     }
 
     private SqlStatement scoped(SqlStatement statement) {

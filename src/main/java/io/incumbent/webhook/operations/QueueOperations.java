@@ -37,6 +37,7 @@ public interface QueueOperations {
      *
      * @throws UnknownOperationException if the cursor does not belong to the request
      * @throws TooManySignalsException if more signals were selected than the request allows
+     * @throws OverlappingReplayException if the request differs from an unfinished replay only in its status
      */
     Batch step(BulkRequest request) throws SQLException;
 
@@ -69,6 +70,15 @@ public interface QueueOperations {
         UnknownOperationException() {
             super("The operation has expired, or its cursor or idempotency key was sent with other filters."
                     + " Start it again.");
+        }
+    }
+
+    final class OverlappingReplayException extends RuntimeException {
+
+        OverlappingReplayException(String status) {
+            super(("An unfinished replay has the same filters, but the status %1$s. This one would deliver its signals"
+                            + " again, so nothing was changed. Set the status to %1$s to continue that replay.")
+                    .formatted(status));
         }
     }
 

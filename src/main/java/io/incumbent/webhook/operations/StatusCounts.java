@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Numbers of signals by status. A status without signals is omitted. */
@@ -28,6 +29,12 @@ public record StatusCounts(Map<String, Long> byStatus) {
 
     public long total() {
         return byStatus.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    StatusCounts only(Predicate<String> statuses) {
+        var kept = new TreeMap<>(byStatus);
+        kept.keySet().removeIf(statuses.negate());
+        return new StatusCounts(kept);
     }
 
     StatusCounts plus(StatusCounts other) {

@@ -6,6 +6,7 @@ import io.incumbent.webhook.signal.DeliveryStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -91,6 +92,11 @@ public record SignalFilter(
 
     /** Describes the criteria for the audit trail, with the names that the API uses. */
     public String describe() {
+        return describeWithout(Set.of());
+    }
+
+    /** Like {@link #describe}, but omits the criteria with the given names. */
+    public String describeWithout(Set<String> fields) {
         var single = Stream.of(
                 id.map(value -> "id=" + value),
                 status.map(value -> "status=" + value),
@@ -107,7 +113,8 @@ public record SignalFilter(
         var repeated = Stream.concat(
                 headers.stream().map(header -> "header=" + header),
                 body.stream().map(field -> "where=" + field));
-        return Stream.concat(single.flatMap(Optional::stream), repeated.sorted())
+        return Stream.concat(single.flatMap(Optional::stream), repeated.sorted().distinct())
+                .filter(criterion -> !fields.contains(criterion.split("=", 2)[0]))
                 .collect(joining(" "));
     }
 }

@@ -74,27 +74,12 @@ public class SignalScan {
      * @throws DatabaseUnavailableException if the database does not respond
      */
     public Result find(SignalFilter filter, Optional<UUID> before, int limit) {
-        return scan(withoutPredecessor(SCAN).with("lists_signals", true), filter, before, limit);
-    }
-
-    /**
-     * Like {@link #find}, for the signals that an unfinished bulk operation has selected and not changed yet.
-     *
-     * @param withNewMatches whether to also find the other signals that match the filter
-     */
-    public Result findRemaining(
-            UUID operation, boolean withNewMatches, SignalFilter filter, Optional<UUID> before, int limit) {
-        var statement = SCAN.with("predecessor", operation).with("applies_filter", withNewMatches);
-        return scan(statement.with("lists_signals", true), filter, before, limit);
+        return scan(SCAN.with("lists_signals", true), filter, before, limit);
     }
 
     /** Like {@link #find}, but only counts the matches. */
     Result count(SignalFilter filter, Optional<UUID> before) {
-        return scan(withoutPredecessor(SCAN).with("lists_signals", false), filter, before, Long.MAX_VALUE);
-    }
-
-    private static SqlStatement withoutPredecessor(SqlStatement statement) {
-        return statement.with("predecessor", Optional.empty()).with("applies_filter", true);
+        return scan(SCAN.with("lists_signals", false), filter, before, Long.MAX_VALUE);
     }
 
     private Result scan(SqlStatement statement, SignalFilter filter, Optional<UUID> before, long limit) {

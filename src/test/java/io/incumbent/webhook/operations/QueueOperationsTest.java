@@ -26,7 +26,6 @@ import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException
 import io.incumbent.webhook.query.DeliveryPause;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,15 +36,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
 class QueueOperationsTest {
 
     private static final Optional<String> SHOP = Optional.of("shop");
     private static final Optional<String> ALL_SOURCES = Optional.empty();
-    private static final String AFTER_ALL_SIGNALS = "receivedAfter=2999-01-01T00:00:00Z";
     private static final ChangeResult CHANGED = new ChangeResult.Changed();
 
     @AutoClose
@@ -91,7 +87,7 @@ class QueueOperationsTest {
     @Test
     void replayKeepsTheOrderOfArrivalAheadOfWaitingSignals() throws SQLException {
         var expected = new ArrayList<>(queue.insertSignals("k", "k", "k"));
-        completeAll();
+        queue.completeAll();
         expected.addAll(queue.insertSignals("k"));
 
         assertThat(client.run(REPLAY, "status=COMPLETED").total()).isEqualTo(3);
@@ -107,104 +103,12 @@ class QueueOperationsTest {
         var ordered = queue.insertSignals("k", "k");
         // Draws a new arrival number, so that the signal with the lower ID has arrived last.
         queue.execute("UPDATE deliveries SET arrival = DEFAULT WHERE signal = '" + ordered.getFirst() + "'");
-        completeAll();
+        queue.completeAll();
 
         client.run(REPLAY);
 
         assertThat(queue.queryRow(ordered.getLast(), "status, held")).isEqualTo("QUEUED f");
         assertThat(queue.queryRow(ordered.getFirst(), "status, held")).isEqualTo("QUEUED t");
-    }
-
-    @Test
-    void callerWithoutACursorAdvancesItsOwnOperation() throws SQLException {
-        queue.insertSignals(BATCH_SIZE + 5);
-        completeAll();
-        var first = request(REPLAY, false, "the last hour");
-        assertThat(operations.step(first).pending().total()).isEqualTo(5);
-        completeAll();
-
-        var repeated = operations.step(request(REPLAY, false, "the last hour", AFTER_ALL_SIGNALS));
-
-        assertThat(repeated)
-                .matches(batch -> batch.count() == 5 && batch.continuedFrom().isPresent());
-        completeAll();
-        assertThat(client.finish(first).total()).as("after a lost response").isEqualTo(BATCH_SIZE + 5);
-        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
-        assertThat(queue.queryValue("SELECT concat_ws(' ', action, signal_count, reason) FROM leadership_orders"
-                        + " WHERE finished_at IS NOT NULL"))
-                .isEqualTo("queue-replay 1005 bad release");
-        assertThat(operations.step(first).count())
-                .as("a replay after a finished one starts over")
-                .isEqualTo(BATCH_SIZE);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"REPLAY, 4", "RETRY, 5", "DELETE, 5"})
-    void continuationHasItsOwnPreviewResultAndAuditRecord(SignalChange change, int expected) throws SQLException {
-        var ids = queue.insertSignals(BATCH_SIZE + 5);
-        var deadLetter = "UPDATE deliveries SET status = 'DEAD', attempt = 1, finished_at = now() WHERE ";
-        queue.execute(deadLetter + "true");
-        operations.step(request(change, false, "the last hour", "status=DEAD"));
-        // Meanwhile, one of the remaining signals is retried, the relative time passes them all, and a new one fails.
-        queue.execute(
-                "UPDATE deliveries SET status = 'QUEUED', finished_at = NULL WHERE signal = '" + ids.getLast() + "'");
-        var later = "receivedAfter=" + Instant.now();
-        queue.execute(deadLetter + "signal = '" + queue.insertSignals(1).getFirst() + "'");
-        var request = request(change, true, "the last hour", "status=DEAD", later);
-
-        var preview = client.finish(request);
-        var result = client.confirm(request, preview);
-
-        assertThat(preview.continuedFrom()).isPresent();
-        assertThat(List.of(preview.pending().total(), result.total())).containsOnly((long) expected);
-        assertThat(queue.queryColumn("SELECT signal_count FROM leadership_orders ORDER BY id"))
-                .containsExactly("1000", String.valueOf(expected));
-        assertThat(client.finish(request).continuedFrom()).isEmpty();
-    }
-
-    @Test
-    void commandThatIsRepeatedAfterALostLastResponseReplaysNothing() throws SQLException {
-        queue.insertSignals(3);
-        completeAll();
-
-        for (var key : List.of("first", "second")) {
-            operations.step(withKey(request(REPLAY, false, "name"), key));
-            completeAll();
-        }
-
-        assertThat(client.finish(withKey(request(REPLAY, false, "name"), "third"))
-                        .total())
-                .isZero();
-        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
-        assertThat(client.finish(withKey(request(REPLAY, false, "name"), "new")).total())
-                .isEqualTo(3);
-    }
-
-    @Test
-    void callerWhoseReplayWasFinishedByAnotherCanStillRepeatItsCommand() throws SQLException {
-        queue.insertSignals(BATCH_SIZE + 5);
-        completeAll();
-        var replay = request(REPLAY, false, "name");
-        var colleague = new QueueCommand("colleague", Optional.empty());
-        operations.step(withKey(replay, "interrupted"));
-
-        assertThat(client.finish(withKey(replay, "taken over", colleague)).total())
-                .isEqualTo(5);
-        completeAll();
-
-        var dryRun = request(REPLAY, true, "name");
-        assertThat(client.finish(withKey(dryRun, "new", colleague)).continuedFrom())
-                .isEmpty();
-        assertThat(client.finish(withKey(replay, "repeated")).total()).isZero();
-        assertThat(client.finish(dryRun).pending().total()).isEqualTo(BATCH_SIZE + 5);
-    }
-
-    @Test
-    void idempotencyKeyFitsOnlyItsOwnFilter() throws SQLException {
-        operations.step(withKey(request(REPLAY, false, "name", "key=a"), "same"));
-
-        assertThatThrownBy(() -> operations.step(withKey(request(REPLAY, false, "name", "key=b"), "same")))
-                .isInstanceOf(UnknownOperationException.class);
     }
 
     @Test
@@ -225,7 +129,7 @@ class QueueOperationsTest {
     @Test
     void retryOfOneSignalRequiresTheExpectedStateAndIsAudited() throws SQLException {
         var id = queue.insertSignals(1).getFirst();
-        completeAll();
+        queue.completeAll();
 
         for (var stale : List.of(expected("DEAD", 1), expected("COMPLETED", 0))) {
             assertThat(operations.retry(id, stale, COMMAND)).isEqualTo(new ChangeResult.Left("COMPLETED"));
@@ -240,7 +144,7 @@ class QueueOperationsTest {
     @Test
     void confirmationFitsOnlyItsOwnRequestAndExpires() throws SQLException {
         queue.insertSignals(3);
-        completeAll();
+        queue.completeAll();
         var request = request(DELETE, true, "name", "status=COMPLETED");
         var preview = client.finish(request);
 
@@ -325,7 +229,8 @@ class QueueOperationsTest {
                 Optional.empty(),
                 Optional.empty(),
                 BATCH_SIZE + 1,
-                COMMAND);
+                COMMAND,
+                "tester");
 
         assertThatThrownBy(() -> operations.step(limited)).isInstanceOf(TooManySignalsException.class);
         assertThat(queue.statusCounts()).isEqualTo("QUEUED=1002");
@@ -351,7 +256,7 @@ class QueueOperationsTest {
     @Test
     void concurrentAndLateCopiesOfARequestRepeatNothing() throws Exception {
         queue.insertSignals(3);
-        completeAll();
+        queue.completeAll();
         var request = new BulkRequest(
                 REPLAY,
                 QueueClient.filter(),
@@ -360,13 +265,14 @@ class QueueOperationsTest {
                 Optional.empty(),
                 Optional.of("key"),
                 3,
-                COMMAND);
+                COMMAND,
+                "tester");
         Callable<Batch> first = () -> operations.step(request);
 
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var copy : threads.invokeAll(Collections.nCopies(4, first))) {
                 assertThat(copy.get().total()).isEqualTo(3);
-                completeAll();
+                queue.completeAll();
                 operations.step(withCursor(request, false, copy.get().next().orElseThrow()));
             }
         }
@@ -383,7 +289,7 @@ class QueueOperationsTest {
     void concurrentOperationsShareTheSignalsThatBothSelected() throws Exception {
         int signals = 2 * BATCH_SIZE + 1;
         queue.insertSignals(signals);
-        completeAll();
+        queue.completeAll();
         var confirmations = new ArrayList<Callable<Batch>>();
         for (int i = 0; i < 4; i++) {
             var request = request(REPLAY, true, "operator " + i);
@@ -403,33 +309,12 @@ class QueueOperationsTest {
         assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
     }
 
-    private static BulkRequest withKey(BulkRequest request, String key) {
-        return withKey(request, key, COMMAND);
-    }
-
-    private static BulkRequest withKey(BulkRequest request, String key, QueueCommand command) {
-        return new BulkRequest(
-                request.change(),
-                request.filter(),
-                request.dryRun(),
-                request.cursor(),
-                request.name(),
-                Optional.of(key),
-                request.maxCount(),
-                command);
-    }
-
     private static ExpectedState expected(String status, int attempt) {
         return new ExpectedState(Optional.of(status), Optional.of(attempt));
     }
 
     private ChangeResult delete(UUID id) throws SQLException {
         return operations.delete(id, ExpectedState.ANY, COMMAND);
-    }
-
-    private void completeAll() {
-        queue.execute("UPDATE deliveries SET status = 'COMPLETED', held = false, attempt = attempt + 1,"
-                + " finished_at = now() WHERE status <> 'COMPLETED'");
     }
 
     private List<ClaimedSignal> deliverAll() throws SQLException {

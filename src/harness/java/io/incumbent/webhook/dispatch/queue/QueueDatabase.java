@@ -270,6 +270,12 @@ public final class QueueDatabase implements AutoCloseable {
         return queryColumn(query).stream().collect(joining("\n"));
     }
 
+    /** Completes every signal that is not completed yet, as if it had been delivered in one more attempt. */
+    public void completeAll() {
+        execute("UPDATE deliveries SET status = 'COMPLETED', held = false, attempt = attempt + 1,"
+                + " finished_at = now() WHERE status <> 'COMPLETED'");
+    }
+
     /** Returns the number of deliveries in each status, such as {@code COMPLETED=3 QUEUED=1}. */
     public String statusCounts() {
         return queryValue("SELECT string_agg(status || '=' || n, ' ' ORDER BY status)"
