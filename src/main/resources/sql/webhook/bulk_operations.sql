@@ -20,18 +20,21 @@ SELECT id FROM signal_operations
 -- name: select_predecessor
 -- Anyone continues the current operation with this name. A caller who was interrupted may not know that another one has
 -- finished the work since, so it also continues its own superseded operation, or the one that it was about to take over.
-SELECT CASE WHEN phase = 'CHANGING' THEN id ELSE predecessor END AS id
+SELECT CASE WHEN phase = 'CHANGING' THEN id ELSE coalesce(predecessor, id) END AS id
   FROM signal_operations, LATERAL (SELECT phase = 'CHANGING' AND NOT superseded) AS state (is_current)
  WHERE group_name = :group_name AND action = :action AND expires_at > clock_timestamp()
-   AND name_digest = :name_digest AND (phase = 'CHANGING' OR phase <> 'FINISHED' AND predecessor IS NOT NULL)
-   AND (is_current OR principal = :principal)
+   AND name_digest = :name_digest AND phase <> 'FINISHED'
+   AND (is_current OR principal = :principal AND (superseded OR predecessor IS NOT NULL))
  ORDER BY is_current DESC, started_by = :caller DESC, started_at DESC LIMIT 1;
 
 -- name: insert
+-- A continued replay does not search again, so it reports the signals that its predecessor has left unchanged.
 INSERT INTO signal_operations (id, group_name, action, signal_filter, idempotency_keys, predecessor, started_by,
-                               principal, started_at, expires_at)
+                               principal, started_at, expires_at, unchanged)
 VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL), :predecessor::uuid, :caller,
-        :principal, :started_at, clock_timestamp() + :lifetime_ms * interval '1 ms');
+        :principal, :started_at, clock_timestamp() + :lifetime_ms * interval '1 ms',
+        coalesce((SELECT unchanged FROM signal_operations WHERE id = :predecessor::uuid AND action = 'queue-replay'),
+                 '{}'));
 
 -- name: supersede
 -- The caller's own earlier operations lose their name, because it will not repeat them. One with the same token from
@@ -39,11 +42,11 @@ VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL
 UPDATE signal_operations
    SET superseded = true,
        name_digest = CASE WHEN started_by = :caller THEN NULL
-                          WHEN superseded AND principal = :principal
-                               AND :predecessor = CASE WHEN phase = 'CHANGING' THEN id ELSE predecessor END THEN NULL
+                          WHEN superseded AND principal = :principal AND :predecessor::uuid
+                               = CASE WHEN phase = 'CHANGING' THEN id ELSE coalesce(predecessor, id) END THEN NULL
                           ELSE name_digest END
  WHERE group_name = :group_name AND action = :action AND started_at < :started_at
-   AND name_digest = :name_digest AND (phase = 'CHANGING' OR phase <> 'FINISHED' AND predecessor IS NOT NULL);
+   AND name_digest = :name_digest AND phase <> 'FINISHED';
 
 -- name: make_resumable
 UPDATE signal_operations

@@ -136,6 +136,14 @@ class QueueCommandsTest {
     }
 
     @Test
+    void saysSoIfTheContinuedReplayHadNothingLeftToDo() {
+        api.respond("/queue/replay", "{\"total\": 0, \"next\": null, \"continuedFrom\": \"2026-01-02T03:04:05Z\"}");
+
+        assertThat(run("retry --status completed --received-after 1h").err())
+                .contains("Repeating the command starts a new one.");
+    }
+
+    @Test
     void replaySucceedsIfOnlyItsFinalRequestKeepsFailing() {
         var last = new BatchCursor(UUID.randomUUID(), true).format();
         api.respond("/queue/replay", "{\"count\": 2, \"next\": \"" + last + "\"}")

@@ -129,9 +129,13 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
                     .warn("All signals are queued, but the replay may still be recorded as unfinished."
                             + " Do not repeat the command.");
         } else if (!request.has("dryRun")) {
-            invocation()
-                    .warn("Interrupted with at least %s %s. Repeat the command to continue."
-                            .formatted(count(previous.path("total").asLong()), wording.participle()));
+            long total = previous.path("total").asLong();
+            var message = total == 0
+                    ? "Interrupted before the instance reported a change. Repeat the command. If nothing was changed,"
+                            + " it starts over, and relative times count from then."
+                    : "Interrupted with at least %s %s. Repeat the command to continue."
+                            .formatted(count(total), wording.participle());
+            invocation().warn(message);
         }
     }
 
@@ -190,8 +194,8 @@ record BulkOperation(SignalSelection selection, String path, Wording wording) {
                                 ? "No signals match the filters." + System.lineSeparator()
                                 : "%s %s.%n".formatted(count(total), wording.participle())
                                         + SignalFormatter.left(left));
-        if (path.equals(REPLAY_PATH) && batch.hasNonNull("continuedFrom")) {
-            invocation().warn("The replay is now finished. Repeating the command starts a new one.");
+        if (path.equals(REPLAY_PATH) && batch.hasNonNull("continuedFrom") && total == 0 && !batch.hasNonNull("next")) {
+            invocation().warn("That replay had nothing left to do. Repeating the command starts a new one.");
         }
     }
 

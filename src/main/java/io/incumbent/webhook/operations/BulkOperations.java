@@ -108,6 +108,9 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
 
     private Step change(OperationTable table, UUID id, BulkRequest request) throws SQLException {
         var before = lock(table, id);
+        if (before.pending().total() > request.maxCount()) {
+            throw new TooManySignalsException(before.pending().total(), request.maxCount());
+        }
         var operation = before.phase() == Phase.SELECTED ? confirm(table, before, request) : before;
         if (operation.phase() == Phase.CHANGING) {
             operation = changeBatch(table, operation, request);
@@ -117,15 +120,10 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
     }
 
     private Operation confirm(OperationTable table, Operation operation, BulkRequest request) throws SQLException {
-        long selected = operation.pending().total();
-        if (selected > request.maxCount()) {
-            throw new TooManySignalsException(selected, request.maxCount());
-        }
-        if (operation.predecessor().isPresent()) {
-            table.supersedeEarlier(operation, request);
-        } else if (selected == 0) {
+        if (operation.predecessor().isEmpty() && operation.pending().total() == 0) {
             return operation.finished();
         }
+        table.supersedeEarlier(operation, request);
         table.makeResumable(operation, OperationName.of(request));
         return operation.changingAs(audit.add(
                 table.connection(),

@@ -91,7 +91,7 @@ record OperationTable(Connection connection, String group, SignalChange change) 
     /** Records that the operation takes over from the earlier ones. A caller with a cursor can still finish its own. */
     void supersedeEarlier(Operation operation, BulkRequest request) throws SQLException {
         withCaller(named(scoped(SUPERSEDE), OperationName.of(request)), request)
-                .with("predecessor", operation.predecessor().orElseThrow())
+                .with("predecessor", operation.predecessor())
                 .with("started_at", operation.startedAt())
                 .execute(connection);
     }

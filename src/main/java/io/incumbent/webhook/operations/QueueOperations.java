@@ -76,9 +76,9 @@ public interface QueueOperations {
     final class OverlappingReplayException extends RuntimeException {
 
         OverlappingReplayException(String status) {
-            super(("An unfinished replay has the same filters, but the status %1$s. This one would deliver its signals"
-                            + " again, so nothing was changed. Set the status to %1$s to continue that replay.")
-                    .formatted(status));
+            super("An unfinished replay has the same filters, but the status " + status
+                    + ". This one would deliver its signals again, so nothing was changed. To continue that replay,"
+                    + " use its status. In the CLI, a command without --status has the status ANY.");
         }
     }
 

@@ -74,7 +74,7 @@ class InterruptedReplayTest {
             cluster.rows("UPDATE deliveries SET status = 'COMPLETED', finished_at = now() RETURNING signal");
             assertThat(new OperatorCli(cluster, leader, tokens)
                             .run(0, "retry", "--status=completed", "--received-after=1h"))
-                    .contains("Continuing the unfinished replay", "500 signals queued for delivery.", "now finished");
+                    .contains("Continuing the unfinished replay", "500 signals queued for delivery.");
             assertThat(cluster.rows("SELECT replay, count(*) FROM deliveries GROUP BY replay"))
                     .containsExactly("1 2500");
         }

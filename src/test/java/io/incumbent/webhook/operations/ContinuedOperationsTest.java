@@ -12,6 +12,7 @@ import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.incumbent.webhook.operations.QueueOperations.OverlappingReplayException;
+import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
 import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -173,6 +174,47 @@ class ContinuedOperationsTest {
         }
     }
 
+    @Test
+    void replayThatWasInterruptedWhileSelectingStartsOverUnlessAColleagueHasRunIt() throws SQLException {
+        queue.insertSignals(10_001);
+        queue.completeAll();
+        var replay = request(REPLAY, false, "name");
+        assertThat(operations.step(withKey(replay, "selecting")).total()).isZero();
+        var dryRun = withKey(request(REPLAY, true, "name"), "dry run");
+        assertThat(client.finish(dryRun).pending().total()).isEqualTo(10_001);
+
+        assertThat(client.finish(withKey(replay, "whole", COLLEAGUE)).total()).isEqualTo(10_001);
+        queue.completeAll();
+
+        assertThat(client.finish(withKey(replay, "repeated")).total()).isZero();
+        assertThat(operations.step(withKey(replay, "new")).continuedFrom()).isEmpty();
+    }
+
+    @Test
+    void reportsTheSignalsThatTheInterruptedReplayHadLeft() throws SQLException {
+        var ids = queue.insertSignals(BATCH_SIZE + 5);
+        queue.completeAll();
+        queue.execute("UPDATE deliveries SET status = 'DELETED' WHERE signal = '" + ids.getFirst() + "'");
+        operations.step(withKey(request(REPLAY, false, "name"), "interrupted"));
+
+        var result = client.finish(withKey(request(REPLAY, false, "name"), "repeated"));
+
+        assertThat(result.total()).isEqualTo(4);
+        assertThat(result.left().byStatus()).isEqualTo(Map.of("DELETED", 1L));
+    }
+
+    @Test
+    void limitAppliesToACallerWhoContinuesItsOwnOperation() throws SQLException {
+        queue.insertSignals(BATCH_SIZE + 5);
+        var first = request(DELETE, false, "name");
+        operations.step(first);
+        var limited = new BulkRequest(
+                DELETE, first.filter(), false, first.cursor(), first.name(), Optional.empty(), 4, COMMAND, "tester");
+
+        assertThatThrownBy(() -> operations.step(limited)).isInstanceOf(TooManySignalsException.class);
+        assertThat(queue.statusCounts()).isEqualTo("DELETED=1000 QUEUED=5");
+    }
+
     @ParameterizedTest
     @CsvSource({"ANY, COMPLETED", "COMPLETED, ANY"})
     void rejectsReplayThatDiffersFromAnUnfinishedOneOnlyInItsStatus(String first, String second) throws SQLException {
@@ -183,7 +225,7 @@ class ContinuedOperationsTest {
 
         assertThatThrownBy(() -> operations.step(request(REPLAY, false, "name", "status=" + second)))
                 .isInstanceOf(OverlappingReplayException.class)
-                .hasMessageContaining("Set the status to " + first);
+                .hasMessageContaining("but the status " + first);
         assertThat(client.finish(request(REPLAY, false, "name", "status=" + first))
                         .total())
                 .isEqualTo(5);
