@@ -136,7 +136,15 @@ class QueueCommandsTest {
     }
 
     @Test
-    void saysSoIfTheContinuedReplayHadNothingLeftToDo() {
+    void commandThatFailsWhileSelectingDoesNotPromiseToContinue() {
+        api.respond("/queue/replay", "{\"total\": 0, \"next\": \"a\"}").respond("/queue/replay", 400, "{}");
+
+        assertThat(run("retry --status completed --received-after 1h").err())
+                .contains("If nothing was changed, it starts over");
+    }
+
+    @Test
+    void reportsThatTheContinuedReplayHadNothingLeftToDo() {
         api.respond("/queue/replay", "{\"total\": 0, \"next\": null, \"continuedFrom\": \"2026-01-02T03:04:05Z\"}");
 
         assertThat(run("retry --status completed --received-after 1h").err())
