@@ -1,7 +1,8 @@
 -- The statements that store the progress of bulk retries and deletions, and the signals that they have selected.
 
 -- name: lock_beginnings
--- Makes the first requests of bulk operations take turns, so that a repeated request sees the original one.
+-- Makes the first requests and the confirmations of bulk operations take turns. A repeated request then sees the original
+-- one, and two operations that supersede each other cannot deadlock.
 -- The table lock shows other instances that this is Incumbent's transaction; see lock_holders.sql.
 LOCK TABLE signal_operations IN ROW EXCLUSIVE MODE;
 SELECT clock_timestamp() AS at,
@@ -39,18 +40,22 @@ VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL
 -- name: supersede
 -- The caller's own earlier operations lose their name, because it will not repeat them. One with the same token from
 -- another address may be a colleague's, so it keeps its name until it has been continued once more.
+-- An incomplete search is superseded only by another search, because a continuation may not include all of its matches.
 UPDATE signal_operations
    SET superseded = true,
        name_digest = CASE WHEN started_by = :caller THEN NULL
                           WHEN superseded AND principal = :principal AND :predecessor::uuid
                                = CASE WHEN phase = 'CHANGING' THEN id ELSE coalesce(predecessor, id) END THEN NULL
                           ELSE name_digest END
- WHERE group_name = :group_name AND action = :action AND started_at < :started_at
-   AND name_digest = :name_digest AND phase <> 'FINISHED';
+ WHERE group_name = :group_name AND action = :action AND name_digest = :name_digest AND id <> :id
+   AND phase <> 'FINISHED'
+   AND CASE WHEN phase = 'CHANGING' OR predecessor IS NOT NULL THEN started_at < :started_at
+            ELSE :predecessor::uuid IS NULL OR superseded END;
 
 -- name: make_resumable
+-- Without a name, this only extends the lifetime.
 UPDATE signal_operations
-   SET name_digest = coalesce(name_digest, :name_digest),
+   SET name_digest = coalesce(name_digest, :name_digest), superseded = superseded AND :name_digest::text IS NULL,
        expires_at = clock_timestamp() + :lifetime_ms * interval '1 ms'
  WHERE id = :id;
 

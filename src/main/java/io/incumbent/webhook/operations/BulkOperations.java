@@ -47,7 +47,8 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
             var sample = inTransaction(request, table -> table.newestSignals(operation, SAMPLE_SIZE));
             preview = Optional.of(new Batch.Preview(sample, new BatchCursor(operation.id(), /* last= */ false)));
         } else {
-            step = inTransaction(request, table -> change(table, operation.id(), request));
+            var selected = step.operation();
+            step = inTransaction(request, table -> change(table, selected, request));
         }
         return toBatch(step, opened.continuedFrom(), preview);
     }
@@ -106,8 +107,11 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         return new Step(updated, scanned.count() + batch.added().total());
     }
 
-    private Step change(OperationTable table, UUID id, BulkRequest request) throws SQLException {
-        var before = lock(table, id);
+    private Step change(OperationTable table, Operation selected, BulkRequest request) throws SQLException {
+        if (selected.phase() == Phase.SELECTED) {
+            table.lockBeginnings();
+        }
+        var before = lock(table, selected.id());
         if (before.pending().total() > request.maxCount()) {
             throw new TooManySignalsException(before.pending().total(), request.maxCount());
         }
@@ -123,7 +127,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         if (operation.predecessor().isEmpty() && operation.pending().total() == 0) {
             return operation.finished();
         }
-        table.supersedeEarlier(operation, request);
+        table.supersedeOthers(operation, request);
         table.makeResumable(operation, OperationName.of(request));
         return operation.changingAs(audit.add(
                 table.connection(),

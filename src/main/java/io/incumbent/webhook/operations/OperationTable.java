@@ -50,7 +50,7 @@ record OperationTable(Connection connection, String group, SignalChange change) 
      */
     record TakenOver(StatusCounts added, StatusCounts changed, Optional<Long> nextArrival) {}
 
-    /** Blocks the start of other operations until the transaction ends, and returns the time of the database. */
+    /** Blocks the start and the confirmation of other operations until the commit. Returns the database's time. */
     Instant lockBeginnings() throws SQLException {
         return LOCK_BEGINNINGS.with("group_name", group).queryOne(connection, row -> Sql.instant(row, "at"));
     }
@@ -88,15 +88,16 @@ record OperationTable(Connection connection, String group, SignalChange change) 
         return lock(id).orElseThrow();
     }
 
-    /** Records that the operation takes over from the earlier ones. A caller with a cursor can still finish its own. */
-    void supersedeEarlier(Operation operation, BulkRequest request) throws SQLException {
+    /** Records that the operation replaces others with its name. A caller with a cursor can still finish its own. */
+    void supersedeOthers(Operation operation, BulkRequest request) throws SQLException {
         withCaller(named(scoped(SUPERSEDE), OperationName.of(request)), request)
+                .with("id", operation.id())
                 .with("predecessor", operation.predecessor())
                 .with("started_at", operation.startedAt())
                 .execute(connection);
     }
 
-    /** Extends the lifetime of an operation that is not a dry run, and gives it a name unless it has one. */
+    /** Extends the lifetime of an operation that is not a dry run, and lets anyone continue it by the name. */
     void makeResumable(Operation operation, Optional<OperationName> name) throws SQLException {
         named(MAKE_RESUMABLE, name)
                 .with("id", operation.id())

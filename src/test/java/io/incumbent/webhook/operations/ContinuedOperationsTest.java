@@ -16,9 +16,12 @@ import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
 import io.incumbent.webhook.operations.QueueOperations.UnknownOperationException;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +191,75 @@ class ContinuedOperationsTest {
 
         assertThat(client.finish(withKey(replay, "repeated")).total()).isZero();
         assertThat(operations.step(withKey(replay, "new")).continuedFrom()).isEmpty();
+    }
+
+    @Test
+    void interruptedSelectionIsRememberedIfAColleagueConfirmsAnEarlierPreview() throws SQLException {
+        queue.insertSignals(10_001);
+        queue.completeAll();
+        var dryRun = withKey(request(REPLAY, true, "name"), "preview", COLLEAGUE);
+        var preview = client.finish(dryRun);
+        operations.step(withKey(request(REPLAY, false, "name"), "selecting"));
+        client.confirm(dryRun, preview);
+        queue.completeAll();
+
+        assertThat(client.finish(withKey(request(REPLAY, false, "name"), "repeated"))
+                        .total())
+                .isZero();
+    }
+
+    @Test
+    void continuationOfAnOlderReplayDoesNotReplaceAnInterruptedSelection() throws SQLException {
+        queue.insertSignals(10_001);
+        queue.completeAll();
+        var replay = request(REPLAY, false, "name");
+        var interrupted = withKey(replay, "older", COLLEAGUE);
+        operations.step(interrupted);
+        operations.step(interrupted);
+        client.finish(withKey(replay, "finishes the older one"));
+        queue.completeAll();
+        operations.step(withKey(replay, "selecting"));
+        assertThat(client.finish(withKey(replay, "older again", COLLEAGUE)).total())
+                .isZero();
+
+        assertThat(client.finish(withKey(replay, "repeated")).total()).isEqualTo(10_001);
+    }
+
+    @Test
+    void anyoneContinuesTwoReplaysThatSelectedAtTheSameTime() throws SQLException {
+        queue.insertSignals(10_001);
+        queue.completeAll();
+        var replay = request(REPLAY, false, "name");
+        for (int step = 0; step < 2; step++) {
+            operations.step(withKey(replay, "first"));
+            operations.step(withKey(replay, "second", COLLEAGUE));
+        }
+        queue.completeAll();
+
+        client.finish(withKey(replay, "third", new Caller("10.0.0.3", "third")));
+
+        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
+    }
+
+    @Test
+    void concurrentCommandsWithTheSameNameReplayEachSignalOnce() throws Exception {
+        queue.insertSignals(10_001);
+        queue.completeAll();
+        var commands = new ArrayList<Callable<Batch>>();
+        for (var token : List.of("first", "second", "third", "fourth")) {
+            var request = withKey(request(REPLAY, false, "name"), token, new Caller("10.0.0.1", token));
+            operations.step(request);
+            commands.add(() -> client.finish(request));
+        }
+
+        long changed = 0;
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var result : threads.invokeAll(commands)) {
+                changed += result.get().total();
+            }
+        }
+
+        assertThat(changed).isEqualTo(10_001);
     }
 
     @Test
