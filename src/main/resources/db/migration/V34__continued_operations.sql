@@ -8,7 +8,7 @@ ALTER TABLE signal_operations
 
 COMMENT ON COLUMN signal_operations.predecessor IS 'The unfinished operation whose remaining signals this one selects, or null.';
 COMMENT ON COLUMN signal_operations.superseded IS 'Whether another operation has taken over. Only the same principal can then continue this one.';
-COMMENT ON COLUMN signal_operations.started_by IS 'The caller, as the audit trail describes it.';
+COMMENT ON COLUMN signal_operations.started_by IS 'The caller, as the audit trail describes it. It changes if the same principal continues the operation from another address.';
 COMMENT ON COLUMN signal_operations.principal IS 'The fingerprint of the caller''s token, or its address if it has no token.';
 COMMENT ON COLUMN signal_operations.phase IS 'SELECTING, TAKING_OVER, SELECTED, CHANGING or FINISHED.';
 COMMENT ON COLUMN signal_operations.next_arrival IS 'The lowest number of arrival that the next batch to take over or change can have.';

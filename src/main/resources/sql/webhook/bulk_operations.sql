@@ -21,12 +21,17 @@ SELECT id FROM signal_operations
 -- name: select_predecessor
 -- Anyone continues the current operation with this name. A caller who was interrupted may not know that another one has
 -- finished the work since, so it also continues its own superseded operation, or the one that it was about to take over.
-SELECT CASE WHEN phase = 'CHANGING' THEN id ELSE coalesce(predecessor, id) END AS id
-  FROM signal_operations, LATERAL (SELECT phase = 'CHANGING' AND NOT superseded) AS state (is_current)
- WHERE group_name = :group_name AND action = :action AND expires_at > clock_timestamp()
-   AND name_digest = :name_digest AND phase <> 'FINISHED'
-   AND (is_current OR principal = :principal AND (superseded OR predecessor IS NOT NULL))
- ORDER BY is_current DESC, started_by = :caller DESC, started_at DESC LIMIT 1;
+-- Its address may have changed, so it finds that operation by its token, and adopts it.
+WITH found AS MATERIALIZED (
+    SELECT id, is_current, CASE WHEN phase = 'CHANGING' THEN id ELSE coalesce(predecessor, id) END AS continued
+      FROM signal_operations, LATERAL (SELECT phase = 'CHANGING' AND NOT superseded) AS state (is_current)
+     WHERE group_name = :group_name AND action = :action AND expires_at > clock_timestamp()
+       AND name_digest = :name_digest AND phase <> 'FINISHED'
+       AND (is_current OR principal = :principal AND (superseded OR predecessor IS NOT NULL))
+     ORDER BY is_current DESC, started_by = :caller DESC, started_at DESC LIMIT 1),
+adopted AS (
+    UPDATE signal_operations SET started_by = :caller WHERE id = (SELECT id FROM found WHERE NOT is_current))
+SELECT continued AS id FROM found;
 
 -- name: insert
 -- A continued replay does not search again, so it reports the signals that its predecessor has left unchanged.
@@ -38,15 +43,10 @@ VALUES (:id, :group_name, :action, :filter, array_remove(ARRAY[:key::text], NULL
                  '{}'));
 
 -- name: supersede
--- The caller's own earlier operations lose their name, because it will not repeat them. One with the same token from
--- another address may be a colleague's, so it keeps its name until it has been continued once more.
+-- The caller's own operations lose their name, because it will not repeat them.
 -- An incomplete search is superseded only by another search, because a continuation may not include all of its matches.
 UPDATE signal_operations
-   SET superseded = true,
-       name_digest = CASE WHEN started_by = :caller THEN NULL
-                          WHEN superseded AND principal = :principal AND :predecessor::uuid
-                               = CASE WHEN phase = 'CHANGING' THEN id ELSE coalesce(predecessor, id) END THEN NULL
-                          ELSE name_digest END
+   SET superseded = true, name_digest = CASE WHEN started_by <> :caller THEN name_digest END
  WHERE group_name = :group_name AND action = :action AND name_digest = :name_digest AND id <> :id
    AND phase <> 'FINISHED'
    AND CASE WHEN phase = 'CHANGING' OR predecessor IS NOT NULL THEN started_at < :started_at

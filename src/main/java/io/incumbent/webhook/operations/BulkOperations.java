@@ -22,8 +22,12 @@ import org.apache.commons.lang3.function.FailableFunction;
  *
  * <p>Each step commits its changes together with the progress. Any instance can therefore continue an operation, and a
  * step that is repeated, late or concurrent with another handles no signal twice.
+ *
+ * @param batchSize the most signals that one step changes
+ * @param selectionSize the most signals that one step selects
  */
-record BulkOperations(ConnectionPool connections, String group, SignalScan scan, AuditTrail audit) {
+record BulkOperations(
+        ConnectionPool connections, String group, SignalScan scan, AuditTrail audit, int batchSize, int selectionSize) {
 
     /** Limits how long a step holds row locks. */
     static final int BATCH_SIZE = 1_000;
@@ -33,6 +37,10 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
 
     /** @param count the number of signals that a step has selected or changed */
     private record Step(Operation operation, long count) {}
+
+    BulkOperations(ConnectionPool connections, String group, SignalScan scan, AuditTrail audit) {
+        this(connections, group, scan, audit, BATCH_SIZE, MAX_SELECTED_PER_STEP);
+    }
 
     Batch step(BulkRequest request) throws SQLException {
         var opened = inTransaction(request, table -> new OperationLookup(table, request).open());
@@ -65,7 +73,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
         var filter = request.filter().unchangedSince(operation.startedAt());
         var found = takesOverOnly(operation, request)
                 ? new SignalScan.Result(List.of(), Optional.empty())
-                : scan.find(filter, operation.scanBefore(), MAX_SELECTED_PER_STEP);
+                : scan.find(filter, operation.scanBefore(), selectionSize);
         var applicable = found.matches().stream()
                 .collect(partitioningBy(it -> request.change().appliesTo(it.status())));
         var selected = applicable.getOrDefault(true, List.of());
@@ -91,12 +99,12 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
     }
 
     /** Adds the predecessor's remaining signals. The filter would miss some, if its relative times have moved on. */
-    private static Step takeOver(OperationTable table, Step scanned, BulkRequest request) throws SQLException {
+    private Step takeOver(OperationTable table, Step scanned, BulkRequest request) throws SQLException {
         var current = lock(table, scanned.operation().id());
         if (current.phase() != Phase.TAKING_OVER) {
             return new Step(current, scanned.count()); // Another request has finished the selection.
         }
-        var batch = table.takeOverSignals(current, MAX_SELECTED_PER_STEP);
+        var batch = table.takeOverSignals(current, selectionSize);
         // A scan of all statuses has already counted the signals to which the change does not apply.
         var skipped =
                 takesOverOnly(current, request) || request.filter().status().isPresent()
@@ -138,7 +146,7 @@ record BulkOperations(ConnectionPool connections, String group, SignalScan scan,
     }
 
     private Operation changeBatch(OperationTable table, Operation operation, BulkRequest request) throws SQLException {
-        var signals = table.takeSignals(operation, BATCH_SIZE);
+        var signals = table.takeSignals(operation, batchSize);
         var skipped = new SignalUpdates(table.connection(), group)
                 .changeIfUnchanged(request.change(), signals, request.command());
         long lastArrival =

@@ -90,7 +90,8 @@ record OperationTable(Connection connection, String group, SignalChange change) 
 
     /** Records that the operation replaces others with its name. A caller with a cursor can still finish its own. */
     void supersedeOthers(Operation operation, BulkRequest request) throws SQLException {
-        withCaller(named(scoped(SUPERSEDE), OperationName.of(request)), request)
+        named(scoped(SUPERSEDE), OperationName.of(request))
+                .with("caller", request.command().issuedBy())
                 .with("id", operation.id())
                 .with("predecessor", operation.predecessor())
                 .with("started_at", operation.startedAt())
