@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarEntry;
@@ -25,6 +26,7 @@ public final class CallerPod implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String NAME = "caller";
 
+    /** Without a CPU request, the caller can stall for longer than its timeouts beside a busy pod. */
     private static final String MANIFEST = """
             apiVersion: v1
             kind: ConfigMap
@@ -51,6 +53,7 @@ public final class CallerPod implements AutoCloseable {
                 imagePullPolicy: IfNotPresent
                 command: [java, -Xmx64m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -Dtimeout=%s,
                   -cp, /caller/caller.jar, %s, "http://%s", %s-instances, "9000", "%s"]
+                resources: {requests: {cpu: 100m}}
                 volumeMounts: [{name: caller, mountPath: /caller}]
                 securityContext:
                   runAsNonRoot: true
@@ -118,6 +121,11 @@ public final class CallerPod implements AutoCloseable {
                 .filter(fields -> fields.length == 3 && fields[0].equals("delivered"))
                 .collect(Collectors.groupingBy(
                         fields -> fields[1], Collectors.mapping(fields -> fields[2], Collectors.toSet())));
+    }
+
+    /** Returns the key and the error of each signal that got no response. */
+    List<String> unansweredSignals() {
+        return output().lines().filter(line -> line.startsWith("unanswered ")).toList();
     }
 
     private static byte[] buildCallerJar() {

@@ -21,6 +21,10 @@ final class HaproxyPod {
     private static final Pattern SERVER_LINES = Pattern.compile("( *server instance-\\d+ .*\n)+");
     private static final Pattern KUBERNETES_SERVERS = Pattern.compile("```haproxy\n([^`]*\\.svc\\.[^`]*)```");
 
+    /**
+     * Without a CPU request, HAProxy can stall for seconds beside a busy pod. It has no readiness probe, because its
+     * Service would refuse all connections while the only pod fails that probe.
+     */
     private static final String MANIFEST = """
             apiVersion: v1
             kind: ConfigMap
@@ -46,7 +50,8 @@ final class HaproxyPod {
               - name: haproxy
                 image: %s
                 imagePullPolicy: IfNotPresent
-                readinessProbe: {httpGet: {path: /healthy, port: 8404}, periodSeconds: 1}
+                resources: {requests: {cpu: 100m}}
+                startupProbe: {httpGet: {path: /healthy, port: 8404}, periodSeconds: 1, failureThreshold: 120}
                 volumeMounts: [{name: configuration, mountPath: /usr/local/etc/haproxy}]
                 securityContext:
                   runAsNonRoot: true

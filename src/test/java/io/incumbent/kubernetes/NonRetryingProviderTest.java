@@ -52,10 +52,11 @@ class NonRetryingProviderTest {
 
             var sent = routedRelease.caller().log().signals();
             var statuses = sent.stream().collect(groupingBy(Signal::status, counting()));
+            var unanswered = routedRelease.caller().unansweredSignals();
             await("all events are delivered").atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
                 var delivered = routedRelease.caller().deliveryKeysBySignal();
                 assertThat(IntStream.range(0, sent.size()).filter(n -> !delivered.containsKey("call-" + n)))
-                        .as("lost events; responses by status (0 means none within 10 s): %s", statuses)
+                        .as("lost events; responses by status: %s; %s", statuses, unanswered)
                         .isEmpty();
                 assertThat(delivered.values()).as("idempotency keys per event").allMatch(keys -> keys.size() == 1);
             });

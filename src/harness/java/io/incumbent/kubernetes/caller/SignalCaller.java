@@ -15,7 +15,8 @@ import java.util.concurrent.locks.LockSupport;
  * has a validity period that would delay the next handover.
  *
  * <p>Prints one line per response for {@code CallLog} to parse: {@code signal} or {@code leads}, the request and
- * response times in milliseconds on the monotonic clock, and the result.
+ * response times in milliseconds on the monotonic clock, and the result. For a signal without a response, it also
+ * prints {@code unanswered}, the key and the error.
  */
 public final class SignalCaller {
 
@@ -120,6 +121,9 @@ public final class SignalCaller {
                         status, body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
+            if (method.equals("POST")) {
+                System.out.printf("unanswered %s: %s%n", key, e);
+            }
             return new Response(NO_RESPONSE, "");
         } finally {
             if (connection != null) {
